@@ -4,6 +4,7 @@
 usage: check_chart_secrets.py CONFIG_KEYS_PROGRAM [--update]
 """
 
+import re
 import subprocess
 import sys
 
@@ -17,6 +18,7 @@ HEAD = """\
 
 
 def expression(pattern: str) -> str:
+    pattern = re.sub(r"^auth\.\w+", r"\g<0>(_[2-9])?", pattern)  # numbered backends
     return pattern.replace(".", r"\.").replace(r"\.**", r"(\..+)?").replace("*", "[^.]+")
 
 

@@ -359,6 +359,7 @@ export const en = {
   "role.title": "Role",
   "role.administrator": "Administrator",
   "role.viewer": "Viewer",
+  "role.publisher": "Publisher",
   "role.help": "Viewers have read-only access and cannot see secrets. Administrators have full access.",
   "role.needed": "Requires the administrator role.",
   "role.looking": "You are a viewer and have read-only access.",

@@ -43,7 +43,7 @@ export type Verification = Schemas["Verification"];
 
 export type Role = "administrator" | "viewer";
 export type Administrator = Narrow<"Administrator", { role: Role }>;
-export type Application = Narrow<"Application", { role: Role }>;
+export type Application = Narrow<"Application", { role: Role | "publisher" }>;
 export type Token = Narrow<"Token", { role: Role }>;
 
 export type ConfigChange = Narrow<"ConfigChange", { result: "changed" | "restart" | "refused" | "later" }>;

@@ -356,6 +356,7 @@ export const zh: Record<keyof typeof en, string> = {
   "role.title": "角色",
   "role.administrator": "管理员",
   "role.viewer": "查看者",
+  "role.publisher": "发布者",
   "role.help": "查看者不能做任何修改，也看不到机密。管理员可以执行所有操作。",
   "role.needed": "只有管理员可以执行此操作。",
   "role.looking": "您是查看者：可以查看，但不能修改。",

@@ -469,6 +469,8 @@ export const zhSettings: Record<string, string> = {
     "其他用户恢复会话时重新授权；挂载点不同时丢弃该会话",
   "Accept a slash in a client ID or username that is substituted into the mountpoint":
     "允许代入挂载点的客户端 ID 或用户名包含斜杠",
+  "An empty client attribute inserts nothing into the mountpoint; if off, it counts as missing":
+    "空的客户端属性不向挂载点插入任何内容；关闭时视为缺少该属性",
   "ACL file, in EMQ X or mosquitto format; or the rules themselves, or `none`. If unset, the installed acl.conf applies, or else the built-in copy of it":
     "访问控制规则文件，也可使用 mosquitto 的格式；或直接写规则，或写 `none`。未设置：使用已安装的 acl.conf，没有则使用其内置副本",
   "Username of a static user, who authenticates with auth.user.*.password":

@@ -19,12 +19,14 @@ namespace meshmq::access {
 class BackendSettings {
  public:
   BackendSettings(const config::Access& options, std::string_view backend)
-      : prefix_("auth." + std::string(backend) + "."), named_(options.named_backends.contains(backend)) {
+      : name_(backend), prefix_("auth." + name_ + "."), named_(options.named_backends.contains(backend)) {
     for (const auto& [name, value] : options.backends) {
       if (name.starts_with(prefix_)) values_.emplace(name.substr(prefix_.size()), value);
     }
   }
 
+  /// `http` or `http_2`
+  const std::string& name() const { return name_; }
   /// Whether any key is set.
   bool named() const { return named_; }
   bool has(std::string_view last) const { return values_.contains(last); }
@@ -79,6 +81,7 @@ class BackendSettings {
     return found == values_.end() ? config::Value() : found->second;
   }
 
+  std::string name_;
   std::string prefix_;
   bool named_;
   std::map<std::string, config::Value, std::less<>> values_;

@@ -3,7 +3,6 @@
 
 #include <functional>
 #include <memory>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,12 +31,13 @@ struct BackendContext {
 /// A backend, or nullptr if the settings do not ask for it. An error ends the start of the node.
 using MakeBackend = Result<std::unique_ptr<node::AuthBackend>>(const BackendContext&);
 
-struct BackendKind {
-  std::string_view name;
+struct BackendSlot {
+  std::string name;
   MakeBackend* make;
 };
-/// All kinds, in the order in which they are asked where auth_order and acl_order are silent.
-std::span<const BackendKind> backend_kinds();
+/// The backends of which a key is set, in the order in which they are asked where auth_order and acl_order
+/// are silent.
+Result<std::vector<BackendSlot>> backend_slots(const config::Access& options);
 /// What would keep these backends from being made. No server is asked.
 std::vector<std::string> backend_errors(const config::Access& options);
 

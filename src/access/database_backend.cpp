@@ -46,7 +46,7 @@ class DatabaseBackend final : public node::AuthBackend {
     constexpr Duration head_start{2000};
     std::string servers;
     for (const db::Server& server : options_.servers) servers += (servers.empty() ? "" : ",") + server.text();
-    node::AuthTraits traits{.name = options_.name,
+    node::AuthTraits traits{.name = context_.settings.name(),
                             .server = context_.settings.describe_server(servers, options_.tls.on),
                             .parallel = options_.pool,
                             .timeout = options_.timeout + head_start,
@@ -115,7 +115,8 @@ class DatabaseBackend final : public node::AuthBackend {
   }
   void warn_once(const std::string& text) {
     if (warned_.size() == warnings_kept_max) warned_.clear();
-    if (warned_.insert(text).second) context_.log.warning("auth.{}: {}", options_.name, printable(text));
+    if (warned_.insert(text).second)
+      context_.log.warning("auth.{}: {}", context_.settings.name(), printable(text));
   }
 
   const BackendContext context_;
@@ -130,7 +131,7 @@ class DatabaseBackend final : public node::AuthBackend {
 
 Result<std::unique_ptr<node::AuthBackend>> make_database_backend(const BackendContext& context,
                                                                  db::Options options, Lookups lookups) {
-  const auto driver = db::load_driver(options.name, "auth." + options.name);
+  const auto driver = db::load_driver(options.name, "auth." + context.settings.name());
   if (!driver) return db::error_of(driver);
   const auto tls = load_database_tls(context, options.tls);
   if (!tls) return db::error_of(tls);

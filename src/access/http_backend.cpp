@@ -36,7 +36,7 @@ class HttpBackend final : public node::AuthBackend {
 
   node::AuthTraits traits() const override {
     const BackendSettings& settings = context_.settings;
-    node::AuthTraits own{.name = "http",
+    node::AuthTraits own{.name = settings.name(),
                          .parallel = static_cast<std::size_t>(settings.number("pool_size")),
                          .timeout = settings.duration("timeout"),
                          .takes_missing_values = true};

@@ -18,7 +18,7 @@ using node::AuthQuestion;
 
 namespace {
 
-constexpr std::string_view http_letters = "ucaPCdprmAtoqRznex";
+constexpr std::string_view http_letters = "ucaPCdXprmAtoqRznex";
 constexpr std::string_view form_type = "application/x-www-form-urlencoded";
 constexpr std::string_view json_type = "application/json";
 

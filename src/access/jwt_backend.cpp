@@ -148,7 +148,7 @@ class JwtBackend final : public node::AuthBackend {
     std::string letters = "ucP";
     for (const auto& [claim, value] : policy_.expected) letters += node::placeholders_in(value, "aCdzex");
     // Tokens that wait for the key set must not keep others from being checked.
-    return {.name = "jwt",
+    return {.name = context_.settings.name(),
             .server = fmt::format("{}", fmt::join(sources_, "; ")),
             .questions = {{node::AuthQuestion::About::connect, {"the token", letters}}},
             .parallel = waiting_max + 1,

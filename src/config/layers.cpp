@@ -8,6 +8,7 @@
 
 #include <fstream>
 #include "base/read_all.hpp"
+#include "config/emqx5/translate.hpp"
 #include "config/emqx5_layer.hpp"
 #include "config/installed.hpp"
 #include "config/schema/schema.hpp"
@@ -50,8 +51,7 @@ void add(Merged& merged, const Source& source) {
   }
 }
 
-/// Whether listeners are named in MeshMQ's own words. Those of the container image do not count, because they
-/// only repeat EMQX's defaults.
+/// Listeners in MeshMQ's keys replace EMQX's default ones, unless they only restate them.
 bool names_own_listener(const Layers& layers) {
   std::set<std::string_view> translated;
   for (const Setting& setting : layers.emqx5.settings) translated.insert(setting.origin);
@@ -62,8 +62,7 @@ bool names_own_listener(const Layers& layers) {
         own[setting.key] = setting.value;
     }
   }
-  const Values of_image{{"listener.tcp.external", "0.0.0.0:1883"}, {"listener.ws.external", "0.0.0.0:8083"}};
-  return !own.empty() && own != of_image;
+  return !own.empty() && own != emqx5::default_plaintext_listeners();
 }
 
 void add_emqx5_defaults(Merged& merged, const Layers& layers) {

@@ -13,6 +13,7 @@
 #include "config/rules/collector.hpp"
 #include "config/schema/backend_placeholders.hpp"
 #include "config/schema/chain_order.hpp"
+#include "config/schema/numbered_backends.hpp"
 #include "config/schema/schema.hpp"
 #include "config/source/nearest.hpp"
 #include "config/source/source.hpp"
@@ -214,16 +215,16 @@ class Loader {
   }
 
   /// Keys of modules with names that the user chooses, numbers as a rule, in their order.
-  void apply_to_modules(const Key& key) {
+  void apply_to_modules(const Key& key, std::string_view pattern) {
     std::vector<std::string> names;
     for (const auto& [name, setting] : settings_) {
-      if (matches(key.key, name)) names.emplace_back(name_in(key.key, name));
+      if (matches(pattern, name)) names.emplace_back(name_in(pattern, name));
     }
     std::sort(names.begin(), names.end(), before);
     for (const std::string& name : names) {
       Target target{result_.config};
       target.name = name;
-      apply(key, instance_of(key.key, name), target);
+      apply(key, instance_of(pattern, name), target);
     }
   }
 
@@ -298,11 +299,12 @@ class Loader {
           if (key.key.starts_with(listener_pattern(listener.kind))) apply_to(key, listener);
         }
       } else if (key.key.find('*') != std::string_view::npos) {
-        if (key.apply != rule_setting) apply_to_modules(key);
+        if (key.apply == rule_setting) continue;
+        for (const std::string& one : with_numbered_backends(key.key, settings_)) apply_to_modules(key, one);
       } else {
         Target target{result_.config};
         target.https = https_listener_of(result_.config.management, key.key);
-        apply(key, std::string(key.key), target);
+        for (const std::string& one : with_numbered_backends(key.key, settings_)) apply(key, one, target);
       }
     }
     if (output_bytes_max == 0) output_bytes_max = default_output_bytes_max;

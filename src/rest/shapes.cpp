@@ -17,9 +17,10 @@ namespace meshmq::rest {
 
 namespace {
 
-constexpr Field role = {"role", "string", "`administrator` or `viewer`"};
-constexpr Field next_role = {"role", "string", "`administrator` or `viewer`", true};
-constexpr Field first_role = {"role", "string", "`administrator` (default) or `viewer`", true};
+constexpr Field role = {"role", "string", "`administrator`, `viewer`, or for a key `publisher`"};
+constexpr Field next_role = {"role", "string", "`administrator`, `viewer`, or for a key `publisher`", true};
+constexpr Field first_role = {"role", "string",
+                              "`administrator` (default), `viewer`, or for a key `publisher`", true};
 constexpr Field administrator[] = {
     {"username", "string", ""}, {"tags", "string", "Free-form description"}, role};
 constexpr Field application[] = {

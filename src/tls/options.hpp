@@ -57,6 +57,7 @@ struct Options {
   bool honor_cipher_order = true;
   PeerCertAs peer_cert_as_username = PeerCertAs::nothing;
   PeerCertAs peer_cert_as_clientid = PeerCertAs::nothing;
+  bool reports_certificate = false;  ///< for `${cert_pem}`; it costs kilobytes per connection
 
   friend bool operator==(const Options&, const Options&) = default;
 };

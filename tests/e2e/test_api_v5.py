@@ -219,7 +219,6 @@ class Access(V5Test):
             ("POST authentication", built_in | {"user_id_type": "clientid"}, "auth.mnesia.lookup"),
             ("POST authorization/sources", {"type": "file", "rules": "{deny, all}."}, "acl_file"),
             ("DELETE authorization/sources/http", None, "acl_order"),
-            ("PUT authorization/settings", {"no_match": "deny"}, "acl_nomatch"),
         ):
             self.assert_refused(request, key, body, 501)
         self.call("delete_acl_source", 404, id="redis")
@@ -234,7 +233,7 @@ class Access(V5Test):
         self.assertEqual(self.call("list_authenticators"), [])
         built_in = {"mechanism": "password_based", "backend": "built_in_database"}
         self.assert_refused("POST authentication", "allow_anonymous", built_in, 501)
-        self.assert_refused("GET configs", "/api/v4/configs", status=501)
+        self.assert_refused("GET configs/dashboard", "/api/v4/configs", status=501)
 
     def test_any_host_name_works_except_with_the_default_password(self):
         self.api = Api(self.scene.node(settings={"dashboard.listener.http": "0", "prometheus.auth": "on"}).start())

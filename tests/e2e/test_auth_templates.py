@@ -58,7 +58,7 @@ class Requests(WithService):
     def test_wrong_templates_are_refused(self):
         for key, value, expected in (
             ("url", "http://${username}.localhost/", "not in the host"),
-            ("body", '{"a": "${cert_pem}"}', "unknown placeholder ${cert_pem}"),
+            ("body", '{"a": "${cert_der}"}', "unknown placeholder ${cert_der}"),
             ("body", "a=b", "expected a JSON object"),
         ):
             settings = {"auth.http.auth_req.url": self.url, f"auth.http.auth_req.{key}": value}

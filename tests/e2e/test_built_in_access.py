@@ -89,7 +89,7 @@ class Bootstrap(WithFiles):
             (users, "Our users\nuser_id,password\n", "line 2: more cells than the first row has; remove any title"),
             (users, '// users\n[{"user_id": "ann"}]', "line 1: invalid JSON"),
             (keys, "# keys\nhunter2\n", "line 2: expected id:secret"),
-            (keys, "app:hunter2:publisher\n", "line 1: role must be"),
+            (keys, "app:hunter2:owner\n", "line 1: role must be"),
             (bans, "as,who\nclientid_re,(\n", "line 2: who is not a valid regular expression"),
             (bans, "as,who,until\nclientid,a,2031-02-30T00:00:00Z\n", "line 2: at and until must be"),
         ):

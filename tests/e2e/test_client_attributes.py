@@ -46,9 +46,14 @@ class Attributes(SceneTest):
         node.client("c").subscribe("t")
         self.assertIn("c-x/t", node.ctl("subscriptions", "list").out)
 
-    def test_an_empty_attribute_inserts_nothing_and_an_unset_one_isolates(self):
+    def test_an_empty_attribute_inserts_nothing_if_allowed_and_an_unset_one_isolates(self):
         settings = {"auth.jwt.secret": "key", "auth.jwt.client_claims": "on"}
         node = self.scene.node(settings=settings | {"zone.external.mountpoint": "${client_attrs.root}"}).start()
+        early = node.client("early", username="early", password=token(client_attrs={"root": ""}))
+        early.subscribe("t")
+        self.assertEqual(node.ctl("subscriptions", "list").out, "early -> ${client_attrs.root}t\n")
+        early.unsubscribe("t")
+        node.ctl("conf", "set", "zone.external.mountpoint_allow_empty=on")
         for name, attributes in (("empty", {"root": ""}), ("unset", {"other": ""})):
             node.client(name, username=name, password=token(client_attrs=attributes)).subscribe("t")
         listed = node.ctl("subscriptions", "list").out

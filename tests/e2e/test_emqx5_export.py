@@ -106,10 +106,11 @@ class Rows(ExportTest):
 
         node = self.started("dashboard.default_password = own-password")
         keys = [key(b"view", b"viewer"), key(b"pub", b"publisher"), key(b"off", enable="false"), key(b"old", expires=0)]
+        keys.append(key(b"odd", b"owner"))
         admin = (b"admin", account_hash(b"public"), b"", "undefined", [])
         text = self.load(node, export_files(emqx_app=keys, emqx_admin=[admin]), code=1)
-        self.assert_mentions(text, "pub: skipped, the role 'publisher'", "admin was not imported")
-        for name, status in {"view": 403, "pub": 401, "off": 401, "old": 401}.items():
+        self.assert_mentions(text, "odd: skipped, the role 'owner'", "admin was not imported")
+        for name, status in {"view": 403, "pub": 403, "odd": 401, "off": 401, "old": 401}.items():
             self.assertEqual(node.request("DELETE", "/api/v5/rules/x", login=f"{name}:s").status, status, name)
         login = {"username": "admin", "password": "own-password"}
         self.assertEqual(node.request("POST", "/api/v5/login", login).status, 200)

@@ -134,6 +134,16 @@ class Access(HookTest):
         server.kill()
         self.assertEqual(connack(node), 0, "a server without access hooks refuses nobody")
 
+    def test_a_server_that_refuses_by_errors_still_accepts_others(self):
+        """emqx-exhook#47. Also emqx#8725: a kicked client is reported, with its ID."""
+        server = self.server("client.authenticate client.connect client.disconnected").start()
+        node = self.node(server)
+        self.assertEqual({connack(node, username="error") for _ in range(12)}, {UNAVAILABLE})
+        node.client("c", 5, **LOGIN)
+        node.ctl("clients", "kick", "c")
+        (gone,) = server.wait_for("OnClientDisconnected")
+        self.assertEqual((gone["clientinfo"]["clientid"], gone["reason"]), ("c", "kicked"))
+
     def test_priority_and_enable(self):
         server = self.server("client.authenticate").start()
         user = {"auth.user.1.username": "ann", "auth.user.1.password": "own"}

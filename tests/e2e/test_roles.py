@@ -22,6 +22,7 @@ SETTINGS = {
 # Said once more here, so that a route cannot be opened to viewers unnoticed.
 OPEN_BESIDES_GET = {"auth_user", "logout_user", "change_pwd", "explain_delivery", "v5_login", "v5_change_pwd"}
 SHUT_GETS = {"list_apps", "lookup_app", "list_exported_data", "download_data", "list_audit", "list_sink_dead_letters"}
+SHUT_GETS |= {"v5_download_export"}
 OPEN_BESIDES_GET |= {"v5_logout"}
 SHUT_GETS |= {"v5_list_api_keys", "v5_show_api_key", "v5_list_exports", "v5_peek_queue", "v5_peek_session"}
 
@@ -75,7 +76,7 @@ class Roles(SceneTest):
         self.assertEqual(sorted((row["who"], row["result"] == "ok") for row in logins), [("", False), ("vera", True)])
 
     def check_route(self, viewer, method, target, operation, headers):
-        name = operation["operationId"]
+        name = operation["operationId"].removeprefix("v5_meshmq_")
         is_open = name not in SHUT_GETS if method == "GET" else name in OPEN_BESIDES_GET
         self.assertEqual(operation.get("x-role") != "administrator", is_open, name)
         if name in ("logout_user", "v5_logout"):

@@ -353,7 +353,7 @@ class Version5(RulesTest):
         self.call("POST", "connectors_probe", 204, connector)
         self.assertIn("pool_type", self.call("POST", "connectors", 201, connector)["warnings"][0])
         self.assertEqual(self.call("POST", "connectors", 400, connector)["code"], "ALREADY_EXISTS")
-        self.assertIn("mongodb", self.call("POST", "connectors", 400, connector | {"type": "mongodb"})["message"])
+        self.assertIn("oracle", self.call("POST", "connectors", 400, connector | {"type": "oracle"})["message"])
         shown = self.call("GET", "connectors/http:web", 200)
         self.assertEqual(shown["headers"], {"Authorization": "******"})
         self.call("PUT", "connectors/http:web", 200, shown | {"description": "changed"})

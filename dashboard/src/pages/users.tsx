@@ -29,7 +29,7 @@ function AskButton({
   keys: string[][];
   fields: Field[];
   small?: boolean;
-  withRole?: boolean;
+  withRole?: "user" | "key";
   onSubmit: (values: Values) => Promise<unknown>;
 }) {
   const t = useText();
@@ -51,6 +51,7 @@ function AskButton({
               label={t("role.title")}
               description={t("role.help")}
               value={role}
+              forKey={withRole === "key"}
               onChange={setRole}
             />
           )}
@@ -104,7 +105,7 @@ function Admins() {
         <AskButton
           label={t("common.add")}
           keys={keys}
-          withRole
+          withRole="user"
           onSubmit={(values) => post("users", values)}
           fields={[
             { name: "username", label: "login.username" },
@@ -190,7 +191,7 @@ function Keys() {
         <AskButton
           label={t("common.add")}
           keys={keys}
-          withRole
+          withRole="key"
           onSubmit={add}
           fields={[
             { name: "app_id", label: "users.id" },
@@ -227,6 +228,7 @@ function Keys() {
                 w={140}
                 aria-label={`${t("role.title")} ${row.app_id}`}
                 value={row.role}
+                forKey
                 onChange={(role) => act(() => put(path("apps", row.app_id), { role }))}
               />
             ),

@@ -9,11 +9,13 @@ import { setSession, useSession, useViewer } from "../session";
 import type { Administrator, Role } from "../types";
 
 const ROLES: Role[] = ["administrator", "viewer"];
+const KEY_ROLES = [...ROLES, "publisher"] as const;
 
 export function RoleSelect({
   onChange,
+  forKey,
   ...select
-}: { onChange: (role: string) => void } & Pick<
+}: { onChange: (role: string) => void; forKey?: boolean } & Pick<
   SelectProps,
   "value" | "label" | "description" | "aria-label" | "size" | "w"
 >) {
@@ -24,7 +26,7 @@ export function RoleSelect({
       {...select}
       readOnly={viewer}
       allowDeselect={false}
-      data={ROLES.map((value) => ({ value, label: t(`role.${value}`) }))}
+      data={(forKey ? KEY_ROLES : ROLES).map((value) => ({ value, label: t(`role.${value}`) }))}
       onChange={(role) => role && onChange(role)}
     />
   );

@@ -19,7 +19,7 @@ using node::Application;
 constexpr UsageLine mgmt_usage[] = {
     {"mgmt list", "List Applications"},
     {"mgmt insert <AppId> <Name>", "Add Application of REST API"},
-    {"mgmt insert <AppId> <Name> --role <Role>", "Add with a role: administrator or viewer"},
+    {"mgmt insert <AppId> <Name> --role <Role>", "Add with a role: administrator, viewer or publisher"},
     {"mgmt role <AppId> <Role>", "Change the role of an application"},
     {"mgmt update <AppId> <status>", "Update Application of REST API"},
     {"mgmt lookup <AppId>", "Get Application of REST API"},
@@ -50,8 +50,8 @@ Result<node::Role> take_role(std::vector<std::string>& words) {
 }
 
 /// Lines of those with all rights are EMQ X's, which scripts read.
-std::string_view if_viewer(node::Role role, std::string_view text) {
-  return role == node::Role::viewer ? text : "";
+std::string role_text(node::Role role, std::string_view before, std::string_view after = {}) {
+  return role == node::Role::administrator ? "" : fmt::format("{}role: {}{}", before, to_string(role), after);
 }
 
 // ---------------------------------------------------------------- mgmt
@@ -64,9 +64,9 @@ void list_applications(Context& context, const Call& call) {
   std::string text;
   const auto all = applications_of(context);
   for (const auto& [id, app] : all) {
-    text += format_row("app_id: {}, secret: {}, name: {}, desc: {}, status: {}, expired: {}{}\n", id,
-                       app.secret, app.name, app.description, app.enabled, expiry(app),
-                       if_viewer(app.role, ", role: viewer"));
+    text +=
+        format_row("app_id: {}, secret: {}, name: {}, desc: {}, status: {}, expired: {}{}\n", id, app.secret,
+                   app.name, app.description, app.enabled, expiry(app), role_text(app.role, ", "));
   }
   call.answer(text,
               Json::array(all, [](const auto& item) { return application_json(item.first, item.second); }));
@@ -77,7 +77,7 @@ void look_up_application(Context& context, const Call& call) {
   if (!app) return call.refuse("Not Found.");
   call.answer(format_row("app_id: {}\nsecret: {}\nname: {}\ndesc: {}\nstatus: {}\nexpired: {}\n",
                          call.words[1], app->secret, app->name, app->description, app->enabled, expiry(*app))
-                  .append(if_viewer(app->role, "role: viewer\n")),
+                  .append(role_text(app->role, "", "\n")),
               application_json(call.words[1], *app));
 }
 
@@ -137,7 +137,7 @@ void list_administrators(Context& context, const Call& call) {
   std::string text;
   std::vector<Json> rows;
   for (const auto& [name, user] : administrators_of(context)) {
-    text += format_row("username: {}, tags: {}{}\n", name, user.tags, if_viewer(user.role, ", role: viewer"));
+    text += format_row("username: {}, tags: {}{}\n", name, user.tags, role_text(user.role, ", "));
     rows.push_back(administrator_json(name, user));
   }
   call.answer(text, Json::array(rows));

@@ -35,10 +35,10 @@ std::optional<node::Administrator> administrator_of(Context& context, const std:
 }
 
 Result<node::Role> parse_role(std::string_view word) {
-  for (const node::Role role : {node::Role::viewer, node::Role::administrator}) {
+  for (const node::Role role : {node::Role::viewer, node::Role::administrator, node::Role::publisher}) {
     if (word == to_string(role)) return role;
   }
-  return fail(Errc::invalid_argument, "role must be administrator or viewer");
+  return fail(Errc::invalid_argument, "role must be administrator or viewer, or publisher for an API key");
 }
 
 std::optional<node::Application> application_of(Context& context, const std::string& id) {

@@ -132,6 +132,8 @@ class Context {
   Configuration* configuration = nullptr;
   /// nullptr: this node keeps no exported files.
   BackupFiles* backups = nullptr;
+  /// Tells a node that is no member to join this one, within the time limit. It may be empty.
+  std::function<void(const std::string& node, Duration limit, OperationDone)> invite;
   /// The latest creation time that this node has given to an ACL rule.
   WallMillis newest_acl_rule = 0;
 

@@ -35,7 +35,7 @@ Json exported_ban(const node::BanEntry& ban) {
                        {"until", row.until_s == 0 ? Json("infinity") : Json(row.until_s)}});
 }
 
-/// Viewers have sections of their own, which a version without roles does not import.
+/// Each role has its own sections, which a version without it does not import.
 template <class Accounts>
 Accounts with_role(Accounts accounts, node::Role role) {
   std::erase_if(accounts, [&](const auto& item) { return item.second.role != role; });
@@ -196,6 +196,7 @@ Cursor<ExportText> export_document(Context& context, Now now) {
   layout.member("apps", applications(context, node::Role::administrator));
   layout.member("users", administrators(context, node::Role::administrator));
   layout.member("viewer_apps", applications(context, node::Role::viewer));
+  layout.member("publisher_apps", applications(context, node::Role::publisher));
   layout.member("viewer_users", administrators(context, node::Role::viewer));
   lay_out_client_access(layout, tables);
   layout.list("retained",

@@ -157,6 +157,8 @@ class Import final : public RowImport {
 
   std::string account(const std::string& section, const ImportRow& row) {
     // A row that names a role itself, as the API shows it, never gets more than that.
+    if (section == "publisher_apps" || (section.ends_with("apps") && row.text("role") == "publisher"))
+      return application(row, node::Role::publisher);
     const bool views = section.starts_with("viewer_") ||
                        (row.has("role") && row.text("role") != to_string(node::Role::administrator));
     const node::Role role = views ? node::Role::viewer : node::Role::administrator;

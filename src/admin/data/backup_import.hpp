@@ -13,9 +13,9 @@ namespace meshmq::admin {
 
 /// In the order of their import. Restrictions come before users, because clients connect meanwhile.
 inline constexpr const char* import_sections[] = {
-    "blacklist", "apps",           "users",         "viewer_apps",   "viewer_users", "acl_mnesia",
-    "acl_lists", "auth_mnesia",    "auth_clientid", "auth_username", "auth_scram",   "retained",
-    "resources", "shared_actions", "rules",         "queues"};
+    "blacklist",  "apps",      "users",          "viewer_apps",   "viewer_users",  "publisher_apps",
+    "acl_mnesia", "acl_lists", "auth_mnesia",    "auth_clientid", "auth_username", "auth_scram",
+    "retained",   "resources", "shared_actions", "rules",         "queues"};
 
 struct ParsedRow {
   boost::json::value value;

@@ -11,6 +11,7 @@
 #include "base/result.hpp"
 #include "broker/acl/acl_rule.hpp"
 #include "mqtt/message.hpp"
+#include "node/access/api_accounts.hpp"
 
 namespace meshmq::admin {
 
@@ -41,7 +42,7 @@ struct Emqx5Export {
     std::string id{};
     std::string hash{};  ///< in the format of src/sasl
     std::string description{};
-    bool viewer = false;
+    node::Role role = node::Role::administrator;
     std::string name{};  ///< this and the rest only for API keys
     bool enabled = true;
     std::int64_t expires_s = 0;

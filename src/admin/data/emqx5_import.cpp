@@ -78,9 +78,6 @@ class Emqx5RowWriter {
   static node::SubjectKind kind_for(bool by_client_id) {
     return by_client_id ? node::SubjectKind::client_id : node::SubjectKind::username;
   }
-  static node::Role role_for(const Emqx5Export::Account& account) {
-    return account.viewer ? node::Role::viewer : node::Role::administrator;
-  }
 
   void count(const std::string& section, std::string_view name, const Result<void>& written) {
     if (!written) return skipped_.add(section, name, written.error().message);
@@ -162,17 +159,18 @@ class Emqx5RowWriter {
                                 .description = key.description,
                                 .enabled = key.enabled,
                                 .expires_s = key.expires_s,
-                                .role = role_for(key),
+                                .role = key.role,
                                 .hashed = true};
     count("apps", key.name, store_application(context_, key.id, row, now_));
   }
 
   void write_administrator(const Emqx5Export::Account& account) {
     if (has_default_password(account)) return;
-    const auto allowed = account.viewer ? may_lose_rights(context_, account.id) : Result<void>();
+    const auto allowed =
+        account.role == node::Role::viewer ? may_lose_rights(context_, account.id) : Result<void>();
     if (allowed) {
       access_.accounts().put_administrator(
-          account.id, {.hash = account.hash, .tags = account.description, .role = role_for(account)}, now_);
+          account.id, {.hash = account.hash, .tags = account.description, .role = account.role}, now_);
     }
     count("users", account.id, allowed);
   }

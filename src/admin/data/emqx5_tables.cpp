@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "admin/context/accounts.hpp"
 #include "admin/data/emqx5_export.hpp"
 #include "admin/data/mnesia_backup.hpp"
 #include "broker/acl/acl_fields.hpp"
@@ -70,9 +71,9 @@ std::string add_exported_account(Emqx5Export::Account account, const Term& hash,
   if (hash.text.size() != 4 + 32) return "unknown hash format";
   account.hash = fmt::format("sha256${}${}", sasl::to_base64(hash.text.substr(0, 4)),
                              sasl::to_base64(hash.text.substr(4)));
-  account.viewer = role.text == "viewer";
-  if (!account.viewer && role.text != "administrator" && !role.is_atom("undefined"))
-    return fmt::format("the role '{}' is not supported; MeshMQ has administrator and viewer", role.text);
+  const auto known = parse_role(role.is_atom("undefined") ? "administrator" : role.text);
+  if (!known) return fmt::format("the role '{}' is not supported", role.text);
+  account.role = *known;
   accounts.push_back(std::move(account));
   return {};
 }
@@ -92,6 +93,7 @@ std::string read_api_key_row(const MnesiaRow& row, Emqx5Export& into) {
 }
 
 std::string read_administrator_row(const MnesiaRow& row, Emqx5Export& into) {
+  if (row["role"].text == "publisher") return "only an API key can be a publisher";
   if (row["username"].is_tuple(2)) return "single sign-on is not supported";
   if (term_member(row["extra"], "mfa_state").kind == Term::Kind::map)
     return "multi-factor authentication is not supported";

@@ -20,6 +20,9 @@ Checked<void> store_administrator(Context& context, const std::string& username,
   const auto known = administrator_of(context, username);
   if (known && change.add) return fail(Errc::already_exists, "Username Already Exist");
   if (!known && !change.add) return fail(Errc::not_found, "Username Not Found");
+  if (change.role == node::Role::publisher)
+    return tl::unexpected(
+        FieldError({Errc::invalid_argument, "role must be administrator or viewer"}, "role"));
   if (known && change.role == node::Role::viewer) {
     if (const auto allowed = may_lose_rights(context, username); !allowed)
       return tl::unexpected(FieldError(allowed.error(), "role"));

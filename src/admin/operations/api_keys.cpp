@@ -45,7 +45,7 @@ bool remove_api_key(Context& context, std::string_view id, Now now) {
 
 Result<void> store_application(Context& context, const std::string& id, const node::Application& application,
                                Now now) {
-  if (application.role == node::Role::viewer && id == context.defaults.application.id)
+  if (application.role != node::Role::administrator && id == context.defaults.application.id)
     return fail(Errc::invalid_argument,
                 id + " is management.default_application.id and must remain an administrator");
   context.control.access().accounts().put_application(id, application, now);

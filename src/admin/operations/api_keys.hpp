@@ -26,7 +26,7 @@ Result<node::Application> update_api_key(Context& context, const std::string& id
                                          Now now);
 /// False: no such key is stored.
 bool remove_api_key(Context& context, std::string_view id, Now now);
-/// Fails if the configured key would become a viewer: a version without roles would grant full access to the
+/// Fails if the configured key would lose its rights: a version without roles would grant full access to the
 /// configured secret.
 Result<void> store_application(Context& context, const std::string& id, const node::Application& application,
                                Now now);

@@ -115,11 +115,11 @@ bool acl_filter_takes(std::string_view filter, std::string_view topic, bool allo
 }
 
 IntrusivePtr<ClientAcl> ClientAcl::make(std::span<const AclRulesPtr> layers, const AclClient& client,
-                                        bool otherwise) {
+                                        bool otherwise, std::span<const AclSource> sources) {
   auto acl = IntrusivePtr<ClientAcl>::adopt(new ClientAcl);
-  acl->publish_ = make_side(layers, client, AclAction::publish, otherwise);
-  acl->publish_system_ = make_side(layers, client, AclAction::publish, false, Topics::system);
-  acl->subscribe_ = make_side(layers, client, AclAction::subscribe, otherwise);
+  acl->publish_ = make_side(layers, sources, client, AclAction::publish, otherwise);
+  acl->publish_system_ = make_side(layers, sources, client, AclAction::publish, false, Topics::system);
+  acl->subscribe_ = make_side(layers, sources, client, AclAction::subscribe, otherwise);
   return acl;
 }
 
@@ -132,18 +132,20 @@ bool ClientAcl::decides(const AclRule& rule, const AclClient& client, AclAction 
   if (!rule.speaks_of(action) || !rule.who.means(client)) return false;
   const AclRulesPtr alone[] = {std::make_shared<const AclRules>(1, rule)};
   const bool to_system = action == AclAction::publish && topic::is_system(topic);
-  return search(make_side(alone, client, action, false, to_system ? Topics::system : Topics::all), topic,
+  return search(make_side(alone, {}, client, action, false, to_system ? Topics::system : Topics::all), topic,
                 flags)
       .matched;
 }
 
-ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const AclClient& client,
-                                     AclAction action, bool otherwise, Topics topics) {
+ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, std::span<const AclSource> sources,
+                                     const AclClient& client, AclAction action, bool otherwise,
+                                     Topics topics) {
   Side side;
   side.otherwise = {.allowed = otherwise, .matched = false};
-  for (const AclRulesPtr& rules : layers) {
-    if (!rules) continue;
-    for (const AclRule& rule : *rules) {
+  for (std::size_t i = 0; i < layers.size(); ++i) {
+    if (!layers[i]) continue;
+    const AclSource source = sources.empty() ? no_acl_source : sources[i];
+    for (const AclRule& rule : *layers[i]) {
       if (!rule.speaks_of(action) || !rule.who.means(client)) continue;
       // Judged by the rule as written: after substituting %u, a client's name could spell any topic.
       const bool must_name_it = topics == Topics::system && rule.allow;
@@ -155,15 +157,15 @@ ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const 
         if (!filter) continue;
         everywhere = everywhere || (!topic.exact && *filter == "#");
         if (!everywhere)
-          side.entries.push_back({*std::move(filter), topic.exact, rule.allow, rule.qos, retain});
+          side.entries.push_back({*std::move(filter), topic.exact, rule.allow, rule.qos, retain, source});
       }
       if (!everywhere) continue;
       if (rule.qos != every_qos || retain) {
-        side.entries.push_back({"#", false, rule.allow, rule.qos, retain});
+        side.entries.push_back({"#", false, rule.allow, rule.qos, retain, source});
         continue;
       }
       // Later rules are unreachable.
-      side.otherwise = {rule.allow};
+      side.otherwise = {.allowed = rule.allow, .source = source};
       drop_idle_entries(side);
       return side;
     }
@@ -173,7 +175,8 @@ ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const 
 }
 
 void ClientAcl::drop_idle_entries(Side& side) {
-  while (!side.entries.empty() && side.entries.back().allow == side.otherwise.allowed)
+  while (!side.entries.empty() && side.entries.back().allow == side.otherwise.allowed &&
+         side.entries.back().source == side.otherwise.source)
     side.entries.pop_back();
   side.entries.shrink_to_fit();
 }
@@ -189,7 +192,7 @@ AclDecision ClientAcl::search(const Side& side, std::string_view topic, AclFlags
     const bool takes = entry.exact                    ? entry.filter == topic
                        : is_of_messages(entry.filter) ? messages_take(entry.filter, topic, entry.allow)
                                                       : acl_filter_takes(entry.filter, topic, entry.allow);
-    if (takes && entry.applies_to(flags)) return {entry.allow};
+    if (takes && entry.applies_to(flags)) return {.allowed = entry.allow, .source = entry.source};
   }
   return side.otherwise;
 }

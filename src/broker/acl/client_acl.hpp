@@ -10,6 +10,7 @@
 
 #include "base/intrusive_ptr.hpp"
 #include "broker/acl/acl_rule.hpp"
+#include "broker/acl/acl_source.hpp"
 #include "topic/system_topic.hpp"
 
 namespace meshmq::broker {
@@ -21,18 +22,20 @@ bool acl_filter_takes(std::string_view filter, std::string_view topic, bool allo
 /// Whether the topics that it matches may depend on the client.
 bool has_placeholder(const AclTopic& topic);
 
-struct AclDecision {
+struct alignas(4) AclDecision {
   bool allowed = false;
   bool matched = true;  ///< false: no rule matches, so acl_nomatch has decided
+  AclSource source = no_acl_source;
 };
 
 /// A client's identity is fixed while it is connected, so only the topic is left to check for each PUBLISH.
 /// Most clients share a few instances. Immutable. Thread rule: one owner (its worker).
 class ClientAcl {
  public:
-  /// `layers` are evaluated in order; `otherwise` applies if no rule matches (acl_nomatch).
+  /// `layers` are evaluated in order; `otherwise` applies if no rule matches (acl_nomatch). `sources`
+  /// is empty, or has the source of each layer.
   static IntrusivePtr<ClientAcl> make(std::span<const AclRulesPtr> layers, const AclClient& client,
-                                      bool otherwise);
+                                      bool otherwise, std::span<const AclSource> sources = {});
   /// Allows everything: for superusers, and zones without ACL.
   static IntrusivePtr<ClientAcl> all();
   /// Whether the rule decides on this topic, unless an earlier one does.
@@ -65,6 +68,7 @@ class ClientAcl {
     bool allow = false;
     std::uint8_t qos = every_qos;
     std::optional<bool> retain{};
+    AclSource source = no_acl_source;
 
     bool applies_to(AclFlags flags) const;
   };
@@ -77,9 +81,10 @@ class ClientAcl {
   ClientAcl() = default;
   /// The topics that a Side is used for.
   enum class Topics : std::uint8_t { all, system };
-  static Side make_side(std::span<const AclRulesPtr> layers, const AclClient& client, AclAction action,
-                        bool otherwise, Topics topics = Topics::all);
-  /// Removes trailing entries that only repeat the rule for all topics after them.
+  static Side make_side(std::span<const AclRulesPtr> layers, std::span<const AclSource> sources,
+                        const AclClient& client, AclAction action, bool otherwise,
+                        Topics topics = Topics::all);
+  /// Removes trailing entries that only repeat their source's rule for all topics after them.
   static void drop_idle_entries(Side& side);
   static AclDecision may(const Side& side, std::string_view topic, AclFlags flags) {
     return side.entries.empty() ? side.otherwise : search(side, topic, flags);

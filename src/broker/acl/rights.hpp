@@ -40,6 +40,7 @@ struct TopicVerdict {
   std::optional<bool> allow{};  ///< not set: the other layers decide
   TimePoint fresh_until{};
   AnswerOriginPtr origin{};
+  std::uint8_t member = 0;  ///< the backend's number in the chain
 };
 struct JudgedTopic {
   AclAction action = AclAction::publish;

@@ -61,7 +61,7 @@ bool Access::may_leave_will(const Channel& channel, std::string_view client_id, 
   if (cached_auth == nullptr) return count(make(*channel.zone, who.client())->decide_publish(topic, flags));
   const Rights& rights = cached_auth->rights;
   const auto said = verdict_on(*cached_auth, AclAction::publish, topic, flags);
-  if (said && !rights.unchecked_will) return count({*said});
+  if (said && !rights.unchecked_will) return count(*said);
   return count(make(*channel.zone, who.client(), rights, rights.unchecked_will)->decide_publish(topic, flags),
                rights.unchecked_will);
 }
@@ -98,11 +98,13 @@ void Access::renew(Channel& channel) {
 ClientAclPtr Access::make(const Config& zone, const AclClient& client) {
   const AclRulesPtr layers[] = {find(by_client_id_, client.client_id), find(by_username_, client.username),
                                 policy_.everybody, file_for(zone)};
+  constexpr AclSource sources[] = {built_in_acl_source, built_in_acl_source, built_in_acl_source,
+                                   file_acl_source};
   const std::string key = layers[0] || layers[1] ? std::string() : share_key(zone, client);
-  if (key.empty()) return ClientAcl::make(layers, client, zone.acl_nomatch_allow);
+  if (key.empty()) return ClientAcl::make(layers, client, zone.acl_nomatch_allow, sources);
   if (shared_.size() >= shared_max) shared_.clear();
   ClientAclPtr& shared = shared_[key];
-  if (!shared) shared = ClientAcl::make(layers, client, zone.acl_nomatch_allow);
+  if (!shared) shared = ClientAcl::make(layers, client, zone.acl_nomatch_allow, sources);
   return shared;
 }
 

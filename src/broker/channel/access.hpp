@@ -122,14 +122,13 @@ class Access {
   }
   AclDecision decide_publish(Channel& channel, std::string_view topic, AclFlags flags) {
     if (channel.auth) [[unlikely]] {
-      if (const auto said = overruled(channel, AclAction::publish, topic, flags)) return {*said};
+      if (const auto said = overruled(channel, AclAction::publish, topic, flags)) return *said;
     }
     return acl_of(channel).decide_publish(topic, flags);
   }
   AclDecision decide_subscribe(Channel& channel, std::string_view filter, AclFlags flags) {
     const AclDecision by_rules = acl_of(channel).decide_subscribe(filter, flags);
-    const auto said = overruled(channel, AclAction::subscribe, filter, flags);
-    return said ? AclDecision{*said} : by_rules;
+    return overruled(channel, AclAction::subscribe, filter, flags).value_or(by_rules);
   }
   static bool is_superuser(const Channel& channel) {
     const CachedAuthorization* cached_auth = authorization_of(channel);
@@ -137,6 +136,8 @@ class Access {
   }
   bool count(AclDecision decision, bool superuser = false) {
     ++(decision.allowed ? metrics_.client_acl_allow : metrics_.client_acl_deny);
+    static_assert(std::tuple_size_v<decltype(Metrics::client_acl_by_source)> == no_acl_source + 1);
+    ++metrics_.client_acl_by_source[decision.source][static_cast<std::size_t>(decision.allowed)];
     if (!decision.matched) {
       ++(decision.allowed ? metrics_.client_acl_nomatch_allow : metrics_.client_acl_nomatch_deny);
     } else if (superuser && decision.allowed) {
@@ -158,10 +159,10 @@ class Access {
   ClientAclPtr make(const Config& zone, const AclClient& client, const Rights& rights, bool superuser);
   void add_rules(const AclLayer& layer, const AclClient& client, std::vector<AclRulesPtr>& to) const;
   /// A decision that takes precedence over the client's ClientAcl.
-  static std::optional<bool> overruled(const Channel& channel, AclAction action, std::string_view topic,
-                                       AclFlags flags);
-  static std::optional<bool> verdict_on(CachedAuthorization& cached_auth, AclAction action,
-                                        std::string_view topic, AclFlags flags);
+  static std::optional<AclDecision> overruled(const Channel& channel, AclAction action,
+                                              std::string_view topic, AclFlags flags);
+  static std::optional<AclDecision> verdict_on(CachedAuthorization& cached_auth, AclAction action,
+                                               std::string_view topic, AclFlags flags);
   /// A key for the set of rules that match the client; empty if one of them has a placeholder.
   std::string share_key(const Config& zone, const AclClient& client) const;
 

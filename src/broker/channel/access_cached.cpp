@@ -21,6 +21,11 @@ bool rules_speak(std::span<const AclRulesPtr> layers, const AclClient& client, A
   return allows(true) == allows(false);
 }
 
+AclSource source_of_layer(const AclLayer& layer) {
+  if (layer.kind == AclLayer::Kind::given) return no_acl_source;
+  return layer.kind == AclLayer::Kind::file ? file_acl_source : layer.member;
+}
+
 std::string backend_name(const AnswerOriginPtr& origin) {
   return origin ? origin->backend : "a backend";
 }
@@ -43,9 +48,14 @@ ClientAclPtr Access::make(const Config& zone, const AclClient& client, const Rig
   std::vector<AclRulesPtr> layers;
   if (superuser)
     layers.push_back(std::make_shared<const AclRules>(1, AclRule{.allow = true, .everywhere = true}));
-  for (const AclLayer& layer : rights.layers) add_rules(layer, client, layers);
+  std::vector<AclSource> sources(layers.size(), no_acl_source);
+  for (const AclLayer& layer : rights.layers) {
+    add_rules(layer, client, layers);
+    sources.resize(layers.size(), source_of_layer(layer));
+  }
   layers.push_back(file_for(zone));
-  return ClientAcl::make(layers, client, zone.acl_nomatch_allow);
+  sources.push_back(file_acl_source);
+  return ClientAcl::make(layers, client, zone.acl_nomatch_allow, sources);
 }
 
 bool Access::decides_unasked(const CachedAuthorization& cached_auth, const AclClient& client,
@@ -69,20 +79,24 @@ void Access::learn(CachedAuthorization& cached_auth, const AclClient& client,
   }
 }
 
-std::optional<bool> Access::verdict_on(CachedAuthorization& cached_auth, AclAction action,
-                                       std::string_view topic, AclFlags flags) {
+std::optional<AclDecision> Access::verdict_on(CachedAuthorization& cached_auth, AclAction action,
+                                              std::string_view topic, AclFlags flags) {
   if (!cached_auth.asks_about_topics()) return std::nullopt;
-  if (const auto* known = cached_auth.find_nearest(action, topic, flags)) return known->verdict.allow;
+  if (const auto* known = cached_auth.find_nearest(action, topic, flags)) {
+    const TopicVerdict& verdict = known->verdict;
+    if (!verdict.allow) return std::nullopt;
+    return AclDecision{.allowed = *verdict.allow, .source = verdict.member};
+  }
   // The backend was not queried about an operator's subscription, or about the result of a topic rewrite.
   if (action == AclAction::subscribe || topic::is_system(topic)) return std::nullopt;
-  return false;
+  return AclDecision{.allowed = false};
 }
 
-std::optional<bool> Access::overruled(const Channel& channel, AclAction action, std::string_view topic,
-                                      AclFlags flags) {
+std::optional<AclDecision> Access::overruled(const Channel& channel, AclAction action, std::string_view topic,
+                                             AclFlags flags) {
   CachedAuthorization* cached_auth = authorization_of(channel);
   if (cached_auth == nullptr) return std::nullopt;
-  if (cached_auth->expired) return false;
+  if (cached_auth->expired) return AclDecision{.allowed = false};
   return cached_auth->rights.superuser ? std::nullopt : verdict_on(*cached_auth, action, topic, flags);
 }
 

@@ -81,6 +81,7 @@ AdmissionRequest Authenticating::request_of(const Channel& channel, const mqtt::
       .port = channel.listener_port,
       .cn = channel.peer->cn,
       .dn = channel.peer->dn,
+      .certificate = channel.peer->certificate,
       .mountpoint = expand_mountpoint(channel.zone->mountpoint, client_id, username).value_or(""),
       .user_properties = std::string(packet.user_properties.encoded())};
   if (packet.password) request.password = std::string(*packet.password);

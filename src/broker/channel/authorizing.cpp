@@ -164,6 +164,7 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
   if (channel.peer) {
     request.cn = channel.peer->cn;
     request.dn = channel.peer->dn;
+    request.certificate = channel.peer->certificate;
   }
   if (purpose == AdmissionPurpose::review) {
     request.password = cached_auth.password;

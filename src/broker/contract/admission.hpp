@@ -46,6 +46,7 @@ struct AdmissionRequest {
   std::uint16_t port = 0;  ///< of the listener
   std::string cn{};
   std::string dn{};
+  std::string certificate{};
   std::string mountpoint{};
   std::vector<TopicUse> topics{};  ///< at CONNECT: the will and automatic subscriptions
   topic::Attributes attributes{};  ///< of a client that has been accepted; for a review, the initial ones

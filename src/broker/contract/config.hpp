@@ -77,6 +77,7 @@ struct Config {
   bool acl_deny_will_disconnect = true;                      ///< zone.*.acl_deny_will_action
   bool reauthorize_sessions = true;                          ///< zone.*.reauthorize_sessions
   bool mountpoint_allow_slash = false;                       ///< zone.*.mountpoint_allow_slash
+  bool mountpoint_allow_empty = false;                       ///< zone.*.mountpoint_allow_empty
   std::vector<std::string> auth_order = {};                  ///< zone.*.auth_order
   std::vector<std::string> acl_order = {};                   ///< zone.*.acl_order
   Duration auth_stale_max = std::chrono::minutes(10);        ///< node: auth.stale_max

@@ -1,6 +1,7 @@
 #pragma once
 // Counters of one worker, named as in EMQ X 4.3 with underscores for dots.
 
+#include <array>
 #include <cstdint>
 
 #include "broker/contract/discards.hpp"
@@ -91,6 +92,8 @@ struct Metrics {
   std::uint64_t client_acl_nomatch_allow = 0;
   std::uint64_t client_acl_nomatch_deny = 0;
   std::uint64_t client_acl_superuser = 0;
+  /// Denied and allowed checks, by AclSource.
+  std::array<std::array<std::uint64_t, 2>, 24> client_acl_by_source{};
   std::uint64_t client_acl_cache_hit = 0;  ///< of backends that are queried per topic
   std::uint64_t client_acl_cache_miss = 0;
   std::uint64_t client_connected = 0;

@@ -14,10 +14,13 @@ struct Peer {
   std::string clientid = {};        ///< overrides CONNECT's (peer_cert_as_clientid)
   std::string cn = {};              ///< common name of the client's certificate
   std::string dn = {};              ///< its whole subject
+  std::string certificate = {};     ///< DER in Base64, only if a backend needs it
   std::uint16_t zone = 0;           ///< of the listener; see Config::zone()
   std::uint16_t listener_port = 0;  ///< 0: none
 
-  bool identified() const { return !username.empty() || !clientid.empty() || !cn.empty() || !dn.empty(); }
+  bool identified() const {
+    return !username.empty() || !clientid.empty() || !cn.empty() || !dn.empty() || !certificate.empty();
+  }
 };
 
 }  // namespace meshmq::broker

@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "config/emqx5/sections.hpp"
+#include "config/schema/numbered_backends.hpp"
 
 namespace meshmq::config::emqx5 {
 
@@ -66,10 +67,7 @@ void translate_built_in_users(Translator& t, const Place& place) {
 std::string translate_authenticator(Translator& t, const Place& place) {
   const std::string mechanism = t.text(place["mechanism"]);
   const std::string backend = t.text(place["backend"]);
-  if (mechanism == "jwt") {
-    translate_jwt(t, place);
-    return "jwt";
-  }
+  if (mechanism == "jwt") return translate_backend(t, place, "jwt", Purpose::authentication);
   if (mechanism == "password_based" && backend == "built_in_database") {
     translate_built_in_users(t, place);
     return "mnesia";
@@ -80,17 +78,16 @@ std::string translate_authenticator(Translator& t, const Place& place) {
     t.accept(place["algorithm"]);
     return {};
   }
-  std::string name = mechanism == "password_based" ? backend_name(backend) : "";
-  if (!name.empty()) {
-    translate_backend(t, place, name, Purpose::authentication);
-  } else if (mechanism.empty() || (backend.empty() && mechanism == "password_based")) {
+  const std::string kind = mechanism == "password_based" ? backend_name(backend) : "";
+  if (!kind.empty()) return translate_backend(t, place, kind, Purpose::authentication);
+  if (mechanism.empty() || (backend.empty() && mechanism == "password_based")) {
     t.refuse(place, "an authenticator needs a mechanism and a backend");
   } else {
     t.refuse(place, fmt::format("the authenticator {}{}{} cannot be translated{}", mechanism,
                                 backend.empty() ? "" : ":", backend,
                                 backend == "ldap" ? "; use the keys auth.ldap.*" : ""));
   }
-  return name;
+  return {};
 }
 
 /// `rules` holds the text of the file in an export. acl_file takes it if it begins with a rule.
@@ -137,7 +134,7 @@ void translate_sources(Translator& t, const Place& sources) {
     const std::string name = type == "built_in_database" ? "mnesia"
                              : type == "file"            ? type
                                                          : backend_name(type);
-    if (name.empty() || std::ranges::count(order, name) > 0) {
+    if (name.empty() || std::ranges::count(order, name, kind_of_backend) > 0) {
       t.refuse(source, name.empty() ? fmt::format("a source of type '{}' cannot be translated", type)
                                     : "each type of source may appear once");
       continue;
@@ -148,7 +145,7 @@ void translate_sources(Translator& t, const Place& sources) {
     } else if (name == "mnesia") {
       t.copy(source["max_rules"], "acl_list_max_rules");
     } else {
-      translate_backend(t, source, name, Purpose::authorization);
+      order.back() = translate_backend(t, source, name, Purpose::authorization);
     }
   }
   if (!t.has("acl_file")) t.set("acl_file", "none", sources);
@@ -182,12 +179,18 @@ void translate_authorization(Translator& t, const Place& place) {
 
 }  // namespace
 
-void set_auth_order(Translator& t, std::vector<std::string> order, const std::string& prefix,
-                    const Place& cause) {
-  for (const std::string& name : words_of("mnesia jwt http pgsql mysql redis mongo")) {
-    if (std::ranges::count(order, name) == 0) order.push_back("-" + name);
+void write_auth_orders(Translator& t) {
+  std::vector<std::string> all = words_of("mnesia jwt http pgsql mysql redis mongo");
+  for (const auto& [name, json] : t.chains.authenticators) {
+    if (std::ranges::count(all, name) == 0) all.push_back(name);
   }
-  t.set(prefix + "auth_order", fmt::format("{}", fmt::join(order, ", ")), cause);
+  for (const auto& [prefix, chain] : t.chains.orders) {
+    std::vector<std::string> order = chain.backends;
+    for (const std::string& name : all) {
+      if (std::ranges::count(order, name) == 0) order.push_back("-" + name);
+    }
+    t.set(prefix + "auth_order", fmt::format("{}", fmt::join(order, ", ")), chain.cause);
+  }
 }
 
 bool translate_authenticators(Translator& t, const Place& chain, const std::string& prefix) {
@@ -199,7 +202,9 @@ bool translate_authenticators(Translator& t, const Place& chain, const std::stri
     if (!name.empty()) order.push_back(std::move(name));
   }
   pass_over_failures(t, order, chain);
-  set_auth_order(t, std::move(order), prefix, chain);
+  t.chains.orders[prefix] = {std::move(order), chain};
+  // A listener's backends must not be asked about the clients of other listeners.
+  t.chains.orders.try_emplace("", Chains::Order{.cause = chain});
   if (!t.has(prefix + "allow_anonymous")) t.set(prefix + "allow_anonymous", "false", chain);
   t.imply("auth.cache.ttl", "0");
   t.imply("auth.cache.negative_ttl", "0");

@@ -1,5 +1,5 @@
 // Authenticators and sources that query a server, and JWT. A backend has one connection for both purposes, so
-// its keys are always written: Translator::set() then notices if the two differ.
+// its keys are always written: Translator::set() then notices if the two differ, and need two backends.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "config/emqx5/sections.hpp"
+#include "config/schema/numbered_backends.hpp"
 #include "config/source/emqx_settings.hpp"
 
 namespace meshmq::config::emqx5 {
@@ -26,9 +27,9 @@ std::string required(Translator& t, const Place& place) {
   return value;
 }
 
-void translate_http(Translator& t, const Place& place, Purpose purpose) {
+void translate_http(Translator& t, const Place& place, const std::string& prefix, Purpose purpose) {
   const bool authenticates = purpose == Purpose::authentication;
-  const std::string request = authenticates ? "auth.http.auth_req." : "auth.http.acl_req.";
+  const std::string request = prefix + (authenticates ? "auth_req." : "acl_req.");
   const std::string url = required(t, place["url"]);
   t.set(request + "url", url, place["url"]);
   t.set(request + "method", t.text(place["method"], "post"), place["method"]);
@@ -36,6 +37,10 @@ void translate_http(Translator& t, const Place& place, Purpose purpose) {
   t.accept(body);
   if (body && !body.is(hocon::Kind::object)) t.refuse(body, "expected an object");
   t.set(request + "body", body.is(hocon::Kind::object) ? hocon::to_json(*body.value) : "{}", body);
+  if (!place["headers"]) {
+    t.imply(request + "headers.accept", "application/json");
+    t.imply(request + "headers.cache-control", "no-cache");
+  }
   for (const Place& header : place["headers"].items()) {
     const std::string name = key_of_words(header.value->name);  // in lower case
     std::string value = t.text(header);
@@ -43,27 +48,27 @@ void translate_http(Translator& t, const Place& place, Purpose purpose) {
     if (name != "connection" && name != "keep-alive")
       t.set(fmt::format("{}headers.{}", request, name), std::move(value), header);
   }
-  t.set("auth.http.response_format", "result", place);
-  t.copy_largest(place["request_timeout"], "auth.http.timeout", authenticates ? "5s" : "30s");
-  t.copy_largest(place["connect_timeout"], "auth.http.connect_timeout", "15s");
+  t.set(prefix + "response_format", "result", place);
+  t.copy_largest(place["request_timeout"], prefix + "timeout", authenticates ? "5s" : "30s");
+  t.copy_largest(place["connect_timeout"], prefix + "connect_timeout", "15s");
   // EMQX pipelines requests, so the same number of connections would carry fewer here.
-  t.copy_largest({.origin = place.origin}, "auth.http.pool_size", "32");
-  t.copy_largest(place["pool_size"], "auth.http.pool_size", "8");
+  t.copy_largest({.origin = place.origin}, prefix + "pool_size", "32");
+  t.copy_largest(place["pool_size"], prefix + "pool_size", "8");
   if (url.starts_with("https://")) {
-    translate_client_tls(t, place["ssl"], "auth.http.ssl.");
+    translate_client_tls(t, place["ssl"], prefix + "ssl.");
   } else {
     t.accept(place["ssl"]);
   }
   t.ignore(place, "enable_pipelining=100 max_inactive=10s pool_type=random max_retries retry_interval");
 }
 
-void translate_connection(Translator& t, const Place& place, const std::string& prefix) {
+void translate_connection(Translator& t, const Place& place, const std::string& prefix,
+                          std::string_view kind) {
   const Place server = place["server"].or_else(place["servers"]);
   t.set(prefix + "server", required(t, server), server);
-  const bool is_redis = prefix == "auth.redis.";
+  const bool is_redis = kind == "redis";
   t.set(prefix + "database", t.text(place["database"], is_redis ? "0" : ""), place["database"]);
-  t.set(prefix + "username", t.text(place["username"], prefix == "auth.mysql." ? "root" : ""),
-        place["username"]);
+  t.set(prefix + "username", t.text(place["username"], kind == "mysql" ? "root" : ""), place["username"]);
   t.set(prefix + "password", t.secret(place["password"]), place["password"]);
   t.copy_largest(place["pool_size"], prefix + "pool", "8");
   t.copy_largest(place["query_timeout"], prefix + "query_timeout", "5s");
@@ -94,15 +99,14 @@ std::string mongo_selector(Translator& t, const Place& filter) {
   return fmt::format("{}", fmt::join(conditions, ","));
 }
 
-void translate_mongo(Translator& t, const Place& place, Purpose purpose) {
-  t.set("auth.mongo.type", t.text(place["mongo_type"], "single"), place["mongo_type"]);
-  t.set("auth.mongo.auth_source", t.text(place["auth_source"], "admin"), place["auth_source"]);
-  t.copy_each(place, "auth.mongo.", "replica_set_name>rs_set_name r_mode");
+void translate_mongo(Translator& t, const Place& place, const std::string& prefix, Purpose purpose) {
+  t.set(prefix + "type", t.text(place["mongo_type"], "single"), place["mongo_type"]);
+  t.set(prefix + "auth_source", t.text(place["auth_source"], "admin"), place["auth_source"]);
+  t.copy_each(place, prefix, "replica_set_name>rs_set_name r_mode");
   if (t.flag(place["srv_record"], false)) t.refuse(place["srv_record"], "SRV records are not supported");
   t.ignore(place, "w_mode=unsafe use_legacy_protocol=auto topology limit=1000");
   if (t.text(place["skip"], "0") != "0") t.refuse(place["skip"], "documents cannot be skipped");
-  const std::string query =
-      purpose == Purpose::authentication ? "auth.mongo.auth_query." : "auth.mongo.acl_query.";
+  const std::string query = prefix + (purpose == Purpose::authentication ? "auth_query." : "acl_query.");
   t.set(query + "collection", required(t, place["collection"]), place["collection"]);
   const Place filter = place["filter"];
   if (purpose == Purpose::authorization && filter["$or"] && filter.items().size() == 1) {
@@ -118,33 +122,54 @@ void translate_mongo(Translator& t, const Place& place, Purpose purpose) {
                     t.text(place["salt_field"], "salt")),
         place["password_hash_field"]);
   t.set(query + "password_hash", hash_scheme(t, place["password_hash_algorithm"]), place);
-  t.copy(place["is_superuser_field"], "auth.mongo.super_query.super_field");
+  t.copy(place["is_superuser_field"], prefix + "super_query.super_field");
 }
 
-void translate_claims(Translator& t, const Place& claims) {
+void translate_claims(Translator& t, const Place& claims, const std::string& prefix) {
   for (const Place& claim : claims.items()) {
     const bool is_pair = claims.is(hocon::Kind::list);
     const std::string name = is_pair ? required(t, claim["name"]) : claim.value->name;
-    t.set("auth.jwt.verify_claims." + replace_all(name, ".", "%2E"),
+    t.set(prefix + "verify_claims." + replace_all(name, ".", "%2E"),
           with_literal_percent(required(t, is_pair ? claim["value"] : claim)), claim);
   }
 }
 
-}  // namespace
-
-std::string backend_name(const std::string& type) {
-  if (type == "postgresql") return "pgsql";
-  if (type == "mongodb") return "mongo";
-  return type == "http" || type == "mysql" || type == "redis" ? type : "";
+void translate_jwt(Translator& t, const Place& place, const std::string& prefix) {
+  const bool uses_jwks = t.flag(place["use_jwks"], false);
+  const bool uses_key = t.text(place["algorithm"]) == "public-key" && !uses_jwks;
+  const bool uses_secret = !uses_jwks && !uses_key;
+  const std::string url = uses_jwks ? required(t, place["endpoint"]) : "";
+  const std::string key = uses_key ? required(t, place["public_key"]) : "";
+  if (uses_secret) required(t, place["secret"]);
+  // All three are written, so that two authenticators do not add up to one that accepts the keys of both.
+  t.set(prefix + "jwks", url, place["endpoint"]);
+  t.set(prefix + "pubkey", !uses_key || key.starts_with("-----") ? key : t.path(place["public_key"]),
+        place["public_key"]);
+  t.set(prefix + "secret", uses_secret ? t.secret(place["secret"]) : "", place["secret"]);
+  t.copy(place["secret_base64_encoded"], prefix + "secret_base64");
+  if (const Place seconds = place["refresh_interval"])
+    t.set(prefix + "jwks.refresh_interval", t.text(seconds) + "s", seconds);
+  if (url.starts_with("https://")) {
+    translate_client_tls(t, place["ssl"], prefix + "ssl.");
+  } else {
+    t.accept(place["ssl"]);
+  }
+  t.ignore(place, "pool_size=8 headers.Accept=application/json headers.accept=application/json headers");
+  t.set(prefix + "client_claims", "on", place);
+  t.set(prefix + "on_bad_signature", "ignore", place);
+  t.copy_each(place, prefix, "from acl_claim_name disconnect_after_expire");
+  translate_claims(t, place["verify_claims"], prefix);
 }
 
-void translate_backend(Translator& t, const Place& place, const std::string& name, Purpose purpose) {
-  if (name == "http") return translate_http(t, place, purpose);
+void write_backend(Translator& t, const Place& place, const std::string& name, Purpose purpose) {
   const std::string prefix = fmt::format("auth.{}.", name);
-  translate_connection(t, place, prefix);
-  if (name == "mongo") return translate_mongo(t, place, purpose);
+  const std::string_view kind = kind_of_backend(name);
+  if (kind == "jwt") return translate_jwt(t, place, prefix);
+  if (kind == "http") return translate_http(t, place, prefix, purpose);
+  translate_connection(t, place, prefix, kind);
+  if (kind == "mongo") return translate_mongo(t, place, prefix, purpose);
   const std::string use = prefix + (purpose == Purpose::authentication ? "auth" : "acl");
-  if (name == "redis") {
+  if (kind == "redis") {
     t.set(prefix + "type", t.text(place["redis_type"], "single"), place["redis_type"]);
     t.set(prefix + "sentinel", t.text(place["sentinel"]), place["sentinel"]);
     t.set(use + "_cmd", with_literal_percent(required(t, place["cmd"])), place["cmd"]);
@@ -156,31 +181,35 @@ void translate_backend(Translator& t, const Place& place, const std::string& nam
           place["password_hash_algorithm"]);
 }
 
-void translate_jwt(Translator& t, const Place& place) {
-  const bool uses_jwks = t.flag(place["use_jwks"], false);
-  const bool uses_key = t.text(place["algorithm"]) == "public-key" && !uses_jwks;
-  const bool uses_secret = !uses_jwks && !uses_key;
-  const std::string url = uses_jwks ? required(t, place["endpoint"]) : "";
-  const std::string key = uses_key ? required(t, place["public_key"]) : "";
-  if (uses_secret) required(t, place["secret"]);
-  // All three are written, so that two authenticators do not add up to one that accepts the keys of both.
-  t.set("auth.jwt.jwks", url, place["endpoint"]);
-  t.set("auth.jwt.pubkey", !uses_key || key.starts_with("-----") ? key : t.path(place["public_key"]),
-        place["public_key"]);
-  t.set("auth.jwt.secret", uses_secret ? t.secret(place["secret"]) : "", place["secret"]);
-  t.copy(place["secret_base64_encoded"], "auth.jwt.secret_base64");
-  if (const Place seconds = place["refresh_interval"])
-    t.set("auth.jwt.jwks.refresh_interval", t.text(seconds) + "s", seconds);
-  if (url.starts_with("https://")) {
-    translate_client_tls(t, place["ssl"], "auth.jwt.ssl.");
-  } else {
-    t.accept(place["ssl"]);
+/// Chains share a backend only for the same authenticator, so that their headers or claims do not add up.
+bool fits_backend(const Translator& t, const Place& place, const std::string& name, Purpose purpose) {
+  const auto known = t.chains.authenticators.find(name);
+  if (purpose == Purpose::authentication && known != t.chains.authenticators.end())
+    return known->second == hocon::to_json(*place.value);
+  Translator trial = t;
+  write_backend(trial, place, name, purpose);
+  return trial.conflicts() == t.conflicts();
+}
+
+}  // namespace
+
+std::string backend_name(const std::string& type) {
+  if (type == "postgresql") return "pgsql";
+  if (type == "mongodb") return "mongo";
+  return type == "http" || type == "mysql" || type == "redis" ? type : "";
+}
+
+std::string translate_backend(Translator& t, const Place& place, const std::string& kind, Purpose purpose) {
+  const std::vector<std::string> names = backends_of_kind(kind);
+  for (const std::string& name : names) {
+    if (!fits_backend(t, place, name, purpose)) continue;
+    write_backend(t, place, name, purpose);
+    if (purpose == Purpose::authentication) t.chains.authenticators[name] = hocon::to_json(*place.value);
+    return name;
   }
-  t.ignore(place, "pool_size=8 headers.Accept=application/json headers.accept=application/json headers");
-  t.set("auth.jwt.client_claims", "on", place);
-  t.set("auth.jwt.on_bad_signature", "ignore", place);
-  t.copy_each(place, "auth.jwt.", "from acl_claim_name disconnect_after_expire");
-  translate_claims(t, place["verify_claims"]);
+  t.refuse(place,
+           fmt::format("it sets one key twice, or there are more than {} {} backends", names.size(), kind));
+  return kind;
 }
 
 std::string hash_scheme(Translator& t, const Place& algorithm) {

@@ -17,6 +17,10 @@ namespace {
 constexpr std::pair<std::string_view, std::string_view> default_ports[] = {
     {"tcp", "1883"}, {"ssl", "8883"}, {"ws", "8083"}, {"wss", "8084"}};
 
+bool is_tls_kind(std::string_view kind) {
+  return kind == "ssl" || kind == "wss";
+}
+
 bool is_enabled(Translator& t, const Place& listener) {
   if (listener.is(hocon::Kind::text) && listener.value->text == "marked_for_deletion") return false;
   const bool old_spelling = t.flag(listener["enabled"], true);
@@ -57,7 +61,7 @@ class ListenerTranslator {
 
   /// Returns false if the listener stays closed for lack of a certificate.
   bool run(std::string_view port) {
-    const bool has_tls = kind_ == "ssl" || kind_ == "wss";
+    const bool has_tls = is_tls_kind(kind_);
     const bool can_open = !has_tls || translate_server_tls(t_, place_["ssl_options"], key_ + ".");
     if (has_tls) t_.copy(place_["ssl_options.handshake_timeout"], key_ + ".handshake_timeout");
     const std::string address = bind_address(t_.text(place_["bind"], port));
@@ -141,8 +145,6 @@ class ListenerTranslator {
         t_.warn(mode, "there is no authenticator, so clients with an unknown user name are refused too");
       return is_quick;
     }
-    // Its backends must not be asked about the clients of other listeners.
-    if (!t_.has("auth_order")) set_auth_order(t_, {}, "", chain);
     return true;
   }
 
@@ -151,6 +153,7 @@ class ListenerTranslator {
     const std::string mountpoint = t_.text(written);
     if (!mountpoint.empty()) t_.set(key_ + ".mountpoint", with_literal_percent(mountpoint), written);
     if (mountpoint.find("${") == std::string::npos) return;
+    t_.imply(fmt::format("zone.{}.mountpoint_allow_empty", own_zone), "on");
     const std::string key = fmt::format("zone.{}.mountpoint_allow_slash", own_zone);
     if (!clients_choose_mountpoints(t_)) return t_.imply(key, "on");
     t_.warn(written, fmt::format("a client that would put a / into it is refused, unless {} is on", key));
@@ -186,6 +189,15 @@ class ListenerTranslator {
 };
 
 }  // namespace
+
+std::map<std::string, std::string, std::less<>> default_plaintext_listeners() {
+  std::map<std::string, std::string, std::less<>> listeners;
+  for (const auto& [kind, port] : default_ports) {
+    if (!is_tls_kind(kind))
+      listeners[fmt::format("listener.{}.{}", kind, default_name)] = bind_address(std::string(port));
+  }
+  return listeners;
+}
 
 void translate_listeners(Translator& t) {
   std::set<std::string> zones = {"default"};

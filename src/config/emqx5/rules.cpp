@@ -13,7 +13,8 @@ namespace {
 
 /// Replaces the paths and `file://` secrets in `copy`, a copy of the value at `place`.
 void resolve_files(Translator& t, const Place& place, hocon::Value& copy) {
-  if (copy.kind == hocon::Kind::text && copy.name == "password") copy.text = t.secret(place);
+  const bool is_secret = copy.name == "password" || place.path.ends_with(".parameters.token");
+  if (copy.kind == hocon::Kind::text && is_secret) copy.text = t.secret(place);
   if (copy.kind == hocon::Kind::text && place.path.ends_with(".ssl." + copy.name) &&
       copy.name.ends_with("file"))
     copy.text = t.path(place);

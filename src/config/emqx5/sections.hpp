@@ -32,11 +32,10 @@ void translate_mqtt(Translator& t);
 
 // ---- access.cpp
 
-/// Sets `<prefix>auth_order` and `<prefix>allow_anonymous`. False if no authenticator is enabled.
+/// Notes the chain, and sets `<prefix>allow_anonymous`. False if no authenticator is enabled.
 bool translate_authenticators(Translator& t, const Place& chain, const std::string& prefix);
-/// Sets `<prefix>auth_order` to these backends and no others.
-void set_auth_order(Translator& t, std::vector<std::string> order, const std::string& prefix,
-                    const Place& cause);
+/// Sets the auth_order of each chain to its backends and no others, once all are known.
+void write_auth_orders(Translator& t);
 void translate_access(Translator& t);
 
 // ---- backends.cpp
@@ -45,8 +44,8 @@ enum class Purpose { authentication, authorization };
 
 /// MeshMQ's name for a `backend` or `type` that is a server to query; empty if there is none.
 std::string backend_name(const std::string& type);
-void translate_backend(Translator& t, const Place& place, const std::string& name, Purpose purpose);
-void translate_jwt(Translator& t, const Place& place);
+/// `kind` is such a name, or `jwt`. Returns the backend's name, which has a number if the first is taken.
+std::string translate_backend(Translator& t, const Place& place, const std::string& kind, Purpose purpose);
 /// `password_hash_algorithm` in the form of auth.pgsql.password_hash.
 std::string hash_scheme(Translator& t, const Place& algorithm);
 

@@ -46,6 +46,7 @@ Translated translate(const Deployment& deployment, const Host& host) {
   translate_mqtt(t);
   translate_access(t);
   translate_listeners(t);
+  write_auth_orders(t);
   translate_services(t);
   translate_rules(t);
   translate_exhook(t);

@@ -1,6 +1,8 @@
 #pragma once
 // The configuration of EMQX 5 in MeshMQ's keys. No code outside this directory knows EMQX 5's keys.
 
+#include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -34,5 +36,7 @@ struct Translated {
 };
 
 Translated translate(const Deployment& deployment, const Host& host);
+/// The keys and addresses of the listeners that an empty configuration opens.
+std::map<std::string, std::string, std::less<>> default_plaintext_listeners();
 
 }  // namespace meshmq::config::emqx5

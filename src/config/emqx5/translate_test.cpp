@@ -69,6 +69,49 @@ TEST_F(Emqx5Test, RecognizesItsFilesAndNoOthers) {
   EXPECT_FALSE(find_deployment(std::nullopt, host)->has_value());
 }
 
+TEST_F(Emqx5Test, BackendsOfOneKindGetNumbersOnlyIfTheyDiffer) {
+  run(R"(
+    authentication = [{mechanism = password_based, backend = redis, server = a, cmd = "HMGET u password"}]
+    authorization.sources = [{type = redis, server = b, cmd = "HGETALL u"}]
+    listeners.tcp.a {bind = 1, authentication = [{mechanism = jwt, secret = k, verify_claims.aud = a}]}
+    listeners.tcp.b {bind = 2, authentication = [{mechanism = jwt, secret = k}]}
+    listeners.tcp.c {bind = 3, authentication = [{mechanism = jwt, secret = k}]})");
+  expect_values({{"auth.redis.server", "a"},
+                 {"auth.redis_2.server", "b"},
+                 {"acl_order", "redis_2"},
+                 {"auth.jwt.verify_claims.aud", "a"},
+                 {"auth.jwt_2.verify_claims.aud", ""},
+                 {"auth_order", "redis, -mnesia, -jwt, -http, -pgsql, -mysql, -mongo, -jwt_2"},
+                 {"zone.tcp_c.auth_order", "jwt_2, -mnesia, -jwt, -http, -pgsql, -mysql, -redis, -mongo"}});
+}
+
+TEST_F(Emqx5Test, ConnectorsAndActionsRunWithTheDefaultsOfItsSchema) {
+  files["/token"] = "from-file";
+  run(R"(connectors {
+      mysql.c {server = h, database = d}
+      matrix.c {server = h, database = d, username = u}
+      mqtt.c {server = "h:1", connect_timeout = 3s, static_clientids = []}
+      kafka_producer.c {bootstrap_hosts = h, ssl {enable = true, server_name_indication = auto}}
+      influxdb.c.parameters {bucket = b, org = o, token = "file:///token"}
+      mongodb.c {database = d, srv_record = false, use_legacy_protocol = auto, topology.max_overflow = 0,
+                 parameters {mongo_type = rs, servers = "a,b", replica_set_name = r, w_mode = unsafe}}
+    }
+    actions {
+      mysql.a {connector = c, parameters.undefined_vars_as_null = false}
+      matrix.a {connector = c, parameters {}}
+      mongodb.a {connector = c, parameters {}}
+      mqtt.a {connector = c, local_topic = t, parameters {topic = u, payload = "", local.topic = t}}
+    })");
+  EXPECT_EQ(result.omitted, Texts());
+  expect_values({{"resource.mysql:c.username", "root"},
+                 {"resource.mqtt:c.connect_timeout", "3s"},
+                 {"resource.influxdb:c.token", "from-file"},
+                 {"resource.mongodb:c.replica_set", "r"},
+                 {"action.mongodb:a.collection", "mqtt"}});
+  EXPECT_TRUE(std::ranges::any_of(
+      result.warnings, [](const std::string& line) { return line.find("payload: is empty") != line.npos; }));
+}
+
 TEST_F(Emqx5Test, LayersOverrideEachOtherInTheOrderOfEmqx) {
   files["/opt/emqx/etc/base.hocon"] = "mqtt {max_inflight = 1, max_awaiting_rel = 1, max_subscriptions = 1}";
   files["/data/configs/cluster.hocon"] =
@@ -189,9 +232,10 @@ TEST_F(Emqx5Test, TwoCopiesOfACertificateAreNoConflict) {
     authorization.sources = [{type = http, url = "https://h", ssl.cacertfile = "/b"}])";
   files = {{"/a", "one"}, {"/b", "one"}};
   run(text);
+  expect_values({{"acl_order", "http"}});
   files["/b"] = "another";
-  run(text, false);
-  EXPECT_EQ(result.unsupported.size(), 1U);
+  run(text);
+  expect_values({{"acl_order", "http_2"}, {"auth.http_2.ssl.cacertfile", "/b"}});
 }
 
 TEST_F(Emqx5Test, TheChainOfAListenerAppliesToItAlone) {
@@ -219,8 +263,7 @@ TEST_F(Emqx5Test, WhatMayRestrictAccessAndIsNotAppliedIsNamedWithItsLine) {
                        "authorization.sources = x",
                        "plugins.states = [{name_vsn = a}]",
                        "authentication = " + built_in + ", listeners.tcp.a.authentication = " + built_in,
-                       "authentication {mechanism = password_based, backend = mysql, password = p, " + sql +
-                           "}, authorization.sources = [{type = mysql, " + sql + "}]"};
+                       "authorization.sources = [{type = mysql, " + sql + "}, {type = mysql, " + sql + "}]"};
   for (const std::string& text : texts) {
     run("node {}\n" + text, false);
     ASSERT_FALSE(result.unsupported.empty()) << text;

@@ -160,12 +160,14 @@ void Translator::set(const std::string& key, std::string value, const Place& cau
     known->second.value = std::move(value);
   } else if (known->second.value != value &&
              !(key.ends_with("file") && have_same_contents(host, known->second.value, value))) {
+    ++conflicts_;
     refuse(cause,
            fmt::format("MeshMQ has only one {}, and {} sets another value", key, known->second.origin));
   }
 }
 
 void Translator::copy(const Place& place, const std::string& key, std::string_view fallback) {
+  copied.emplace_back(place.path, key);
   const std::string value = is_secret(key)          ? secret(place)
                             : key.ends_with("file") ? path(place)
                                                     : text(place);

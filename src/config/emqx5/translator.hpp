@@ -28,6 +28,16 @@ struct Place {
   bool is(hocon::Kind kind) const { return value != nullptr && value->kind == kind; }
 };
 
+/// The backends and authentication chains so far.
+struct Chains {
+  struct Order {
+    std::vector<std::string> backends{};
+    Place cause{};
+  };
+  std::map<std::string, std::string> authenticators{};  ///< as JSON, by the name of their backend
+  std::map<std::string, Order> orders{};                ///< by the prefix of their auth_order
+};
+
 class Translator {
  public:
   Translator(const Deployment& found, const Host& machine)
@@ -59,6 +69,8 @@ class Translator {
   void copy_largest(const Place& place, const std::string& key, std::string_view fallback);
   void imply(const std::string& key, std::string value, bool keeps_default_listener = false);
   bool has(const std::string& key) const { return settings_.contains(key); }
+  /// How often set() has refused a second value.
+  std::size_t conflicts() const { return conflicts_; }
   /// For results that are neither settings nor messages.
   Translated& result() { return result_; }
 
@@ -83,6 +95,9 @@ class Translator {
   const Deployment& deployment;
   const Host& host;
   const Place root;
+  Chains chains;
+  /// What copy() was asked for, in order and even if unset: EMQX's path, and the key.
+  std::vector<std::pair<std::string, std::string>> copied;
 
  private:
   void report_unread(const Place& place, bool is_harmless);
@@ -93,6 +108,7 @@ class Translator {
   std::set<const hocon::Value*> read_;
   std::set<const hocon::Value*> harmless_;
   std::vector<std::string> without_effect_;
+  std::size_t conflicts_ = 0;
 };
 
 /// The words between blanks.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "config/schema/numbered_backends.hpp"
 #include "config/schema/schema.hpp"
 #include "topic/placeholders.hpp"
 
@@ -16,7 +17,7 @@ struct TemplateKey {
   std::string_view letters;
   std::string_view short_letters = letters;
 };
-constexpr std::string_view of_requests = "ucaPCdprmAtoqRznex";
+constexpr std::string_view of_requests = "ucaPCdXprmAtoqRznex";
 constexpr std::string_view of_clients = "ucaCdzex";
 constexpr TemplateKey template_keys[] = {
     {"auth.http.*.params", of_requests},
@@ -45,7 +46,8 @@ void erase_ldap_variables(std::string& value) {
 
 }  // namespace
 
-std::string backend_placeholder_error(std::string_view key, std::string value) {
+std::string backend_placeholder_error(std::string_view written, std::string value) {
+  const std::string key = without_backend_number(written);
   const auto* row = std::find_if(std::begin(template_keys), std::end(template_keys),
                                  [&](const TemplateKey& one) { return matches(one.key, key); });
   if (row == std::end(template_keys)) return {};

@@ -7,6 +7,8 @@ namespace meshmq::config {
 void backend_setting(Target& t, const Value& v) {
   t.config.access.backends.insert_or_assign(std::string(t.key), v);
   if (t.is_set) t.config.access.named_backends.emplace(name_in("auth.*", t.key));
+  if (v.text.find("${cert_pem}") == std::string::npos) return;
+  for (Listener& listener : t.config.listeners) listener.tls.reports_certificate = true;
 }
 
 namespace {

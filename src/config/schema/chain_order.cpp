@@ -6,6 +6,7 @@
 
 #include <fmt/ranges.h>
 #include "base/text.hpp"
+#include "config/schema/numbered_backends.hpp"
 #include "config/schema/schema.hpp"
 
 namespace meshmq::config {
@@ -36,7 +37,8 @@ std::string chain_order_error(std::string_view key, std::string_view text) {
   }
   known.insert(known.end(), {"exhook", "-exhook"});
   for (const std::string& name : parse_chain_order(text)) {
-    if (std::find(known.begin(), known.end(), name) == known.end())
+    const std::string sign = name.starts_with('-') ? "-" : "";
+    if (std::ranges::count(known, sign + std::string(kind_of_backend(name.substr(sign.size())))) == 0)
       return fmt::format("unknown backend '{}'; expected one of {}", name, fmt::join(known, ", "));
   }
   return {};

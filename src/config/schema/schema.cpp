@@ -6,6 +6,7 @@
 #include <map>
 #include "config/schema/assign.hpp"
 #include "config/schema/expanded_table.hpp"
+#include "config/schema/numbered_backends.hpp"
 
 namespace meshmq::config {
 
@@ -447,6 +448,7 @@ std::span<const Key> keys() {
 }
 
 const Key* find_key(std::string_view key) {
+  const std::string plain = without_backend_number(key);
   const auto last_level = [](std::string_view name) { return name.substr(name.rfind('.') + 1); };
   // Listing the settings looks every key up several times.
   static const auto by_last_level = [&] {
@@ -459,7 +461,7 @@ const Key* find_key(std::string_view key) {
     const auto rows = by_last_level.find(level);
     if (rows == by_last_level.end()) continue;
     for (const Key* row : rows->second) {
-      if ((first == nullptr || row < first) && matches(row->key, key)) first = row;
+      if ((first == nullptr || row < first) && matches(row->key, plain)) first = row;
     }
   }
   return first;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "config/schema/numbered_backends.hpp"
 #include "config/schema/schema.hpp"
 #include "rule/catalog/secrets.hpp"
 
@@ -67,7 +68,9 @@ std::vector<std::string> backend_names() {
   constexpr std::string_view of_every_backend = "auth.*.on_error";
   std::vector<std::string> names = {"exhook"};  // it has no keys below auth
   for (const Key& row : keys()) {
-    if (matches(of_every_backend, row.key)) names.emplace_back(name_in(of_every_backend, row.key));
+    if (!matches(of_every_backend, row.key)) continue;
+    for (std::string& name : backends_of_kind(name_in(of_every_backend, row.key)))
+      names.push_back(std::move(name));
   }
   return names;
 }

@@ -94,6 +94,7 @@ void StagePair::describe(PeerFacts& peer) const {
     take(peer.clientid, lower_peer_.clientid);
     take(peer.cn, lower_peer_.cn);
     take(peer.dn, lower_peer_.dn);
+    take(peer.certificate, lower_peer_.certificate);
   }
   upper_->describe(peer);
 }

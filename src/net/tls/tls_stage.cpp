@@ -199,6 +199,8 @@ void TlsStage::describe(PeerFacts& peer) const {
   }
   peer.cn = tls::common_name(certificate);
   peer.dn = tls::distinguished_name(certificate);
+  if (context_->options().reports_certificate)
+    peer.certificate = tls::peer_cert_value(certificate, tls::PeerCertAs::pem);
   peer.username = tls::peer_cert_value(certificate, context_->options().peer_cert_as_username);
   peer.clientid = tls::peer_cert_value(certificate, context_->options().peer_cert_as_clientid);
 }

@@ -11,29 +11,33 @@ namespace meshmq::node {
 
 namespace {
 
-template <class Row>
-std::vector<std::pair<std::string, Row>> all_accounts(const LwwRows& full, const LwwRows& viewers) {
+template <class Row, class Tables>
+std::vector<std::pair<std::string, Row>> all_accounts(const Tables& tables) {
   std::map<std::string, Row> all;
-  for_each_row<Row>(viewers, [&](std::string_view name, Row row) {
-    row.role = Role::viewer;
-    all.emplace(name, std::move(row));
-  });
-  for_each_row<Row>(full, [&](std::string_view name, Row row) { all.emplace(name, std::move(row)); });
+  for (const auto& table : tables) {
+    for_each_row<Row>(table.rows, [&](std::string_view name, Row row) {
+      row.role = table.role;
+      all.emplace(name, std::move(row));
+    });
+  }
   return {all.begin(), all.end()};
 }
 
-template <class Row>
-std::optional<Row> find_account(const LwwRows& full, const LwwRows& viewers, std::string_view name,
-                                const Row& unreadable) {
-  auto viewer = find_row(viewers, name, unreadable);
-  if (!viewer) return find_row(full, name, unreadable);
-  viewer->role = Role::viewer;
-  return viewer;
+template <class Row, class Tables>
+std::optional<Row> find_account(const Tables& tables, std::string_view name, const Row& unreadable) {
+  for (const auto& table : tables) {
+    auto row = find_row(table.rows, name, unreadable);
+    if (!row) continue;
+    row->role = table.role;
+    return row;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
 
 std::string_view to_string(Role role) {
+  if (role == Role::publisher) return "publisher";
   return role == Role::administrator ? "administrator" : "viewer";
 }
 
@@ -85,18 +89,17 @@ std::optional<Administrator> Administrator::decode(std::string_view bytes) {
 
 ApiAccounts::ApiAccounts(SharedTables& shared, SharedWriter& writer)
     : writer_(writer), tokens_(shared, writer) {
-  for (RoleTables* tables : {&applications_, &administrators_}) {
-    shared.add(tables->full_table, tables->full);
-    shared.add(tables->viewer_table, tables->viewers);
-  }
-  for (LwwRows* rows : {&applications_.full, &applications_.viewers})
-    rows->put_forward = [](std::string_view value, WallMillis by) {
+  for (RoleTable& one : administrators_) shared.add(one.table, one.rows);
+  for (RoleTable& one : applications_) {
+    shared.add(one.table, one.rows);
+    one.rows.put_forward = [](std::string_view value, WallMillis by) {
       return put_seconds_forward(value, 1, by);
     };
+  }
 }
 
 std::optional<Application> ApiAccounts::application(std::string_view id) const {
-  return find_account(applications_.full, applications_.viewers, id, Application{.enabled = false});
+  return find_account(applications_, id, Application{.enabled = false});
 }
 
 void ApiAccounts::put_application(std::string_view id, const Application& application, Now now) {
@@ -108,11 +111,11 @@ bool ApiAccounts::remove_application(std::string_view id, Now now) {
 }
 
 std::vector<std::pair<std::string, Application>> ApiAccounts::applications() const {
-  return all_accounts<Application>(applications_.full, applications_.viewers);
+  return all_accounts<Application>(applications_);
 }
 
 std::optional<Administrator> ApiAccounts::administrator(std::string_view username) const {
-  return find_account(administrators_.full, administrators_.viewers, username, Administrator{});
+  return find_account(administrators_, username, Administrator{});
 }
 
 void ApiAccounts::put_administrator(std::string_view username, const Administrator& administrator, Now now) {
@@ -124,27 +127,28 @@ bool ApiAccounts::remove_administrator(std::string_view username, Now now) {
 }
 
 std::vector<std::pair<std::string, Administrator>> ApiAccounts::administrators() const {
-  return all_accounts<Administrator>(administrators_.full, administrators_.viewers);
+  return all_accounts<Administrator>(administrators_);
 }
 
-void ApiAccounts::put(RoleTables& tables, std::string_view name, Role role, std::string_view value, Now now) {
-  if (role == Role::administrator) {
-    writer_.write(tables.full_table, tables.full, name, value, now);
-    erase(tables.viewer_table, tables.viewers, name, now);
-  } else {
-    writer_.write(tables.viewer_table, tables.viewers, name, value, now);
-    erase(tables.full_table, tables.full, name, now);
+void ApiAccounts::put(RoleTables tables, std::string_view name, Role role, std::string_view value, Now now) {
+  for (RoleTable& one : tables) {
+    if (one.role == role) writer_.write(one.table, one.rows, name, value, now);
+  }
+  for (RoleTable& one : tables) {
+    if (one.role != role) erase(one, name, now);
   }
 }
 
-bool ApiAccounts::remove(RoleTables& tables, std::string_view name, Now now) {
-  const bool was_full = erase(tables.full_table, tables.full, name, now);
-  return erase(tables.viewer_table, tables.viewers, name, now) || was_full;
+bool ApiAccounts::remove(RoleTables tables, std::string_view name, Now now) {
+  bool found = false;
+  // Backwards, so that a row with more rights is never uncovered.
+  for (std::size_t i = tables.size(); i-- > 0;) found = erase(tables[i], name, now) || found;
+  return found;
 }
 
-bool ApiAccounts::erase(SharedTable table, LwwRows& rows, std::string_view name, Now now) {
-  if (rows.find(name) == nullptr) return false;
-  writer_.write(table, rows, name, {}, now);
+bool ApiAccounts::erase(RoleTable& table, std::string_view name, Now now) {
+  if (table.rows.find(name) == nullptr) return false;
+  writer_.write(table.table, table.rows, name, {}, now);
   return true;
 }
 

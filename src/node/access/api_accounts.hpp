@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,6 +20,7 @@ namespace meshmq::node {
 enum class Role : std::uint8_t {
   viewer,         ///< reads everything except secrets
   administrator,  ///< has all rights
+  publisher,      ///< only publishes; for API keys
 };
 std::string_view to_string(Role role);
 
@@ -72,23 +74,26 @@ class ApiAccounts {
   LoginTokens& tokens() { return tokens_; }
 
  private:
-  /// Each role has its own table, instead of a field in the row. A version without roles replicates the
-  /// viewers' table without reading it, so it can neither accept a viewer nor rewrite one with all rights. A
-  /// name in both tables is a viewer.
-  struct RoleTables {
-    SharedTable full_table;
-    SharedTable viewer_table;
-    LwwRows full{};
-    LwwRows viewers{};
+  struct RoleTable {
+    Role role;
+    SharedTable table;
+    LwwRows rows{};
   };
-  void put(RoleTables& tables, std::string_view name, Role role, std::string_view value, Now now);
-  bool remove(RoleTables& tables, std::string_view name, Now now);
-  bool erase(SharedTable table, LwwRows& rows, std::string_view name, Now now);
+  /// Each role has its own table, instead of a field in the row. A version without the role replicates the
+  /// table without reading it, so it can neither accept the account nor rewrite it with all rights. A name in
+  /// several tables has the role of the first.
+  using RoleTables = std::span<RoleTable>;
+  void put(RoleTables tables, std::string_view name, Role role, std::string_view value, Now now);
+  bool remove(RoleTables tables, std::string_view name, Now now);
+  bool erase(RoleTable& table, std::string_view name, Now now);
 
   SharedWriter& writer_;
   LoginTokens tokens_;
-  RoleTables applications_{SharedTable::applications, SharedTable::viewer_applications};
-  RoleTables administrators_{SharedTable::administrators, SharedTable::viewers};
+  RoleTable applications_[3] = {{Role::publisher, SharedTable::publisher_applications},
+                                {Role::viewer, SharedTable::viewer_applications},
+                                {Role::administrator, SharedTable::applications}};
+  RoleTable administrators_[2] = {{Role::viewer, SharedTable::viewers},
+                                  {Role::administrator, SharedTable::administrators}};
 };
 
 }  // namespace meshmq::node

@@ -43,6 +43,7 @@ struct AuthQuestion {
   std::string address{};  ///< without the port
   std::string cn{};
   std::string dn{};
+  std::string certificate{};
   std::string mountpoint{};
   std::uint16_t port = 0;  ///< of the listener
   broker::AclAction action = broker::AclAction::publish;

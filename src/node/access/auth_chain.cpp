@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
+#include "broker/acl/acl_source.hpp"
+
 namespace meshmq::node {
 
 AuthChain::AuthChain(const Config& config, std::uint64_t seed, Decided decided)
@@ -10,6 +13,7 @@ AuthChain::AuthChain(const Config& config, std::uint64_t seed, Decided decided)
 }
 
 void AuthChain::add(std::unique_ptr<AuthBackend> backend, OnError on_error) {
+  MESHMQ_ASSERT(members_.size() < broker::file_acl_source, "the configuration limits the number of backends");
   backend->start();
   AuthMember member{.name = backend->traits().name,
                     .number = static_cast<std::uint8_t>(members_.size()),

@@ -37,6 +37,8 @@ inline std::optional<std::string> placeholder_value(char letter, const AuthQuest
       return given(question.cn);
     case 'd':
       return given(question.dn);
+    case 'X':
+      return given(question.certificate);
     case 'p':
       return std::to_string(question.port);
     case 'r':

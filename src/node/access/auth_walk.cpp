@@ -28,6 +28,7 @@ AuthQuestion question_of(const broker::AdmissionRequest& request) {
           .address = std::move(address),
           .cn = request.cn,
           .dn = request.dn,
+          .certificate = request.certificate,
           .mountpoint = request.mountpoint,
           .port = request.port,
           .peer_port = request.peername.starts_with("unix:")
@@ -222,8 +223,10 @@ bool AuthWalk::mount() {
       !topic::uses_placeholder(pattern, topic::attribute_letter))
     return true;
   const topic::ClientNames names{question_.client_id, question_.username};
-  rights_.mountpoint =
-      broker::expand_mountpoint(pattern, names.client_id, names.username, question_.attributes);
+  topic::Attributes attributes = question_.attributes;
+  if (!zone().mountpoint_allow_empty)
+    std::erase_if(attributes, [](const auto& one) { return one.second.empty(); });
+  rights_.mountpoint = broker::expand_mountpoint(pattern, names.client_id, names.username, attributes);
   if (rights_.mountpoint &&
       (zone().mountpoint_allow_slash || !topic::names_add_levels(pattern, names, question_.attributes))) {
     question_.mountpoint = *rights_.mountpoint;
@@ -310,6 +313,7 @@ void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
     if (failed || answer.decision == Decision::unknown) return;
     verdict.allow = answer.decision == Decision::allow;
     verdict.origin = answer.origin;
+    verdict.member = step.member->number;
     while (!steps_.empty() && steps_.front().index == step.index) steps_.pop_front();
   }
 }

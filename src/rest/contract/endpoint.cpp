@@ -63,8 +63,8 @@ Json code_json(Code code) {
 /// `status` is 200 unless the caller has chosen one.
 std::pair<unsigned, std::string_view> v5_error(Code code, unsigned status) {
   if (status == 403) return {403, "FORBIDDEN"};
-  if (status == 503 || code == Code::badrpc || code == Code::unknown) return {503, "SERVICE_UNAVAILABLE"};
   if (status == 404 || code == Code::not_found || code == Code::no_user) return {404, "NOT_FOUND"};
+  if (status == 503 || code == Code::badrpc || code == Code::unknown) return {503, "SERVICE_UNAVAILABLE"};
   if (code == Code::wrong_password || code == Code::empty_password) return {401, "BAD_USERNAME_OR_PWD"};
   if (code == Code::not_online) return {404, "CLIENTID_NOT_FOUND"};
   if (code == Code::user_exists) return {409, "ALREADY_EXISTS"};
@@ -169,6 +169,7 @@ void Call::refuse(unsigned status, std::string_view code, std::string_view messa
 }
 
 void Call::forbid() const {
+  if (only_publishes) return fail(Code::unknown, "An API key with the role publisher can only publish.", 403);
   fail(Code::unknown, "This operation requires the administrator role.", 403);
 }
 

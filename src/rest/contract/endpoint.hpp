@@ -73,6 +73,8 @@ struct Endpoint {
   bool needs_commit = true;                 ///< false: it succeeds even if its change could not be stored
   bool changes_password = false;            ///< open to a login with the default password
   bool is_metrics = false;                  ///< needs credentials if prometheus.auth is on
+  bool open_to_publishers = false;
+  bool optional_body = false;  ///< of /api/v5: none counts as `{}`
 
   bool open_to_viewers() const {
     return credentials == Credentials::needed ? method == "GET" : credentials != Credentials::administrator;
@@ -109,9 +111,10 @@ struct Call {
   Params params;  ///< of path and query
   std::shared_ptr<const boost::json::value> body;
   std::string peer;
-  std::string token{};      ///< of the login; empty: it came with an application's secret
-  std::string who{};        ///< whose credentials came with it
-  bool all_rights = false;  ///< their role is administrator
+  std::string token{};          ///< of the login; empty: it came with an application's secret
+  std::string who{};            ///< whose credentials came with it
+  bool all_rights = false;      ///< their role is administrator
+  bool only_publishes = false;  ///< their role is publisher
   Now now;
   http::Respond respond;
   bool v5 = false;

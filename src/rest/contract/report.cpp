@@ -10,12 +10,12 @@ namespace {
 constexpr std::uint8_t kind_question = 2;
 constexpr std::uint8_t kind_report = 2;
 
-constexpr auto report_groups = {node_reporters,          client_reporters,    subscription_reporters,
-                                listener_reporters,      counter_reporters,   alarm_reporters,
-                                chain_reporters,         live_reporters,      history_reporters,
-                                trace_reporters,         watch_reporters,     module_reporters,
-                                limit_reporters,         v5_client_reporters, v5_node_reporters,
-                                v5_prometheus_reporters, v5_exhook_reporters, tap_reporters};
+constexpr auto report_groups = {
+    node_reporters,      client_reporters,       subscription_reporters, listener_reporters,
+    counter_reporters,   alarm_reporters,        chain_reporters,        live_reporters,
+    history_reporters,   trace_reporters,        watch_reporters,        module_reporters,
+    limit_reporters,     v5_client_reporters,    v5_node_reporters,      v5_prometheus_reporters,
+    v5_exhook_reporters, v5_rebalance_reporters, v5_backend_reporters,   tap_reporters};
 
 }  // namespace
 

@@ -66,6 +66,8 @@ std::span<const Reporter> tap_reporters();
 std::span<const Reporter> module_reporters();
 std::span<const Reporter> v5_client_reporters();
 std::span<const Reporter> v5_node_reporters();
+std::span<const Reporter> v5_rebalance_reporters();
+std::span<const Reporter> v5_backend_reporters();
 std::span<const Reporter> v5_exhook_reporters();
 std::span<const Reporter> v5_prometheus_reporters();
 const Reporter* find_reporter(std::string_view name);

@@ -149,8 +149,8 @@ Json operation_of(const Endpoint& endpoint, const std::vector<std::string>& in_p
                      {"parameters", parameters_of(endpoint, in_path)},
                      {"responses", answers_of(endpoint)}};
   if (!endpoint.body.empty()) {
-    members.emplace_back("requestBody",
-                         Json::object({{"required", true}, {"content", body_content(endpoint)}}));
+    members.emplace_back("requestBody", Json::object({{"required", !endpoint.optional_body},
+                                                      {"content", body_content(endpoint)}}));
   }
   if (endpoint.credentials == Credentials::none)
     members.emplace_back("security", Json::array({}));
@@ -245,10 +245,13 @@ std::string openapi(std::string_view version) {
 }
 
 std::string describe_endpoints() {
+  std::vector<const Endpoint*> of_emqx5 = v5_endpoints();
+  // These repeat rows of the first table.
+  std::erase_if(of_emqx5, [](const Endpoint* endpoint) { return endpoint->path.starts_with("/meshmq"); });
   return describe_version(all_endpoints(), shapes()) +
          "## Routes of EMQX 5\n\nSee [EMQX 5's API](../operate/rest-api-v5.md) for statuses and "
          "pagination.\n\n" +
-         describe_version(v5_endpoints(), v5_shapes());
+         describe_version(of_emqx5, v5_shapes());
 }
 
 }  // namespace meshmq::rest

@@ -170,13 +170,15 @@ constexpr Field v5_api_key_change_fields[] = {
     {"enable", "boolean", "", true},
     {"expired_at", "string|integer", "RFC 3339, Unix time or `infinity` (default)", true},
     {"expired", "boolean", "Has no effect, as in EMQX", true},
-    {"role", "string", "`administrator` (default) or `viewer`", true},
+    {"role", "string", "`administrator` (default), `viewer` or `publisher`", true},
 };
 constexpr Field v5_backend_status_fields[] = {
     {"status", "string", "`connected`, `disconnected` or `inconsistent`"},
     {"node_status", "[object]", "`node` and `status`"},
-    {"metrics", "counters", "`total`, `success`, `failed` and `nomatch`, for authenticators only"},
-    {"node_metrics", "[object]", "`node` and `metrics`, for authenticators only"},
+    {"node_error", "[object]", "`node` and `error` of the nodes that are not counted"},
+    {"metrics", "object",
+     "`total` and its rates, `nomatch`, and `success` and `failed` or `allow` and `deny`"},
+    {"node_metrics", "[object]", "`node` and `metrics`"},
 };
 constexpr Field v5_dashboard_user_fields[] = {
     {"username", "string", "It cannot be changed", true},
@@ -200,6 +202,20 @@ constexpr Field v5_delayed_fields[] = {
     {"delayed_interval", "integer", "Seconds"},
     {"delayed_remaining", "integer", "Seconds"},
 };
+constexpr Field v5_rebalance_fields[] = {
+    {"conn_evict_rate", "integer", "Clients per second", true},
+    {"migrate_to", "[string]", "Must be all other running nodes", true},
+    {"nodes", "[string]", "Must be all running nodes", true},
+    {"sess_evict_rate", "integer", "No effect", true},
+    {"wait_health_check", "string|integer", "No effect", true},
+    {"wait_takeover", "string|integer", "No effect", true},
+    {"abs_conn_threshold", "number", "No effect", true},
+    {"abs_sess_threshold", "number", "No effect", true},
+    {"rel_conn_threshold", "number", "No effect", true},
+    {"rel_sess_threshold", "number", "No effect", true},
+};
+constexpr Field v5_invitation_fields[] = {
+    {"timeout", "integer", "Milliseconds, from 5000 to 60000; default 15000", true}};
 constexpr Field v5_retained_fields[] = {
     {"topic", "string", ""},
     {"qos", "integer", ""},
@@ -295,6 +311,7 @@ std::span<const Shape> v5_shapes() {
       {"V5HookServer", "A hook server", v5_hook_server_fields},
       {"V5Import", "A file to import", v5_import_fields},
       {"V5Imported", "The result of a user import", v5_imported_fields},
+      {"V5Invitation", "Options of an invitation", v5_invitation_fields},
       {"V5Listener", "An MQTT listener", v5_listener_fields},
       {"V5Message", "A message to publish", v5_message_fields},
       {"V5NewDashboardUser", "A dashboard user to add", v5_new_dashboard_user_fields},
@@ -304,6 +321,7 @@ std::span<const Shape> v5_shapes() {
       {"V5Queue", "A queue; a request gives only the settings that it changes", v5_queue_fields},
       {"V5QueueLimits", "When a queue is full", v5_queue_limits_fields},
       {"V5QueueStats", "Current figures of a queue; totals restart when it moves", v5_queue_stats_fields},
+      {"V5Rebalance", "Options of an evacuation or rebalancing", v5_rebalance_fields},
       {"V5Retained", "A retained message", v5_retained_fields},
       {"V5SlowSubscription", "A slow subscriber", v5_slow_subscription_fields},
       {"V5Subscribe", "A subscription to add or remove; options are 0 by default", v5_subscribe_fields},

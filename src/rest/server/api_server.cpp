@@ -94,7 +94,8 @@ std::string reason_of(const admin::Answer& answer) {
 
 void finish(const Call& call, const Result<admin::Answer>& answer) {
   if (!answer) return call.fail(Code::badrpc, answer.error().message);
-  if (answer->outcome != admin::Outcome::done) return call.fail(Code::unknown, reason_of(*answer));
+  if (answer->outcome != admin::Outcome::done)
+    return call.fail(call.v5 ? Code::bad_request : Code::unknown, reason_of(*answer));
   call.endpoint->data.empty() ? call.ok() : call.ok(Json::raw(trimmed(answer->text)));
 }
 
@@ -173,6 +174,7 @@ void ApiServer::admit(const http::Request& request, Call call) {
   succeeded(call, account);
   call.who = credential->id;
   call.all_rights = role == node::Role::administrator;
+  call.only_publishes = role == node::Role::publisher;
   run(request, std::move(call));
 }
 
@@ -255,7 +257,9 @@ void ApiServer::run(const http::Request& request, Call call) {
   const std::string_view dry_run = call.endpoint->dry_run_parameter;
   const bool is_dry_run = !dry_run.empty() && call.get(dry_run) == "true";
   if (changes_something(*call.endpoint) && !is_dry_run) audit_call(context_.audit, request, call);
-  if (!call.all_rights && !call.endpoint->open_to_viewers()) return call.forbid();
+  const bool is_open =
+      call.only_publishes ? call.endpoint->open_to_publishers : call.endpoint->open_to_viewers();
+  if (!call.all_rights && !is_open) return call.forbid();
   if (!call.all_rights) {
     call.respond = [&context = context_, respond = std::move(call.respond)](http::Response response) {
       const auto held = std::make_shared<http::Response>(std::move(response));

@@ -16,6 +16,7 @@
 #include "node/access/api_accounts.hpp"
 #include "rest/contract/endpoint.hpp"
 #include "rest/contract/report.hpp"
+#include "rest/monitor/counter_rates.hpp"
 #include "rest/monitor/rate_history.hpp"
 #include "rest/monitor/round_trips.hpp"
 #include "rest/monitor/week_history.hpp"
@@ -72,6 +73,8 @@ class ApiServer {
   const Settings& settings() const { return settings_; }
   RoundTrips& round_trips() { return round_trips_; }
   RateHistory& history() { return history_; }
+  /// Of backend_figures().
+  CounterRates& backend_rates() { return backend_rates_; }
   WeekHistory& week() { return week_; }
   const admin::Context& context() const { return context_; }
   /// Percent of the machine's processors since the last call; 0 at first.
@@ -106,6 +109,7 @@ class ApiServer {
   LoginThrottle guard_;
   RoundTrips round_trips_;
   RateHistory history_;
+  CounterRates backend_rates_;
   WeekHistory week_;
   std::optional<admin::SystemLoad> seen_load_;
   TimePoint next_warning_{};  ///< about the default secret

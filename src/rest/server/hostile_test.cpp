@@ -85,9 +85,9 @@ class HostileTest : public admin::testing::ContextTest {
 
 /// Commands that take their time end otherwise: who joins waits for the other node.
 bool takes_its_time(const Endpoint& endpoint) {
-  return endpoint.path.starts_with("/cluster/") || endpoint.path == "/auth" || endpoint.path == "/login" ||
-         endpoint.path.starts_with("/change_pwd") || endpoint.path.starts_with("/users") ||
-         endpoint.path.starts_with("/auth_");
+  return endpoint.path.find("/cluster/") != std::string_view::npos || endpoint.path == "/auth" ||
+         endpoint.path == "/login" || endpoint.path.starts_with("/change_pwd") ||
+         endpoint.path.starts_with("/users") || endpoint.path.starts_with("/auth_");
 }
 
 TEST_F(HostileTest, WhateverComesHasOneAnswer) {

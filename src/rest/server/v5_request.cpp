@@ -91,11 +91,18 @@ Result<std::string_view> uploaded_file(const http::Request& request) {
 Result<void> read_v5_request(const http::Request& request, Call& call) {
   const Endpoint& endpoint = *call.endpoint;
   if (auto checked = read_v5_query(call, request.target); !checked || endpoint.body.empty()) return checked;
+  if (endpoint.streams_body) {
+    call.body_stream = request.stream;
+    call.body_text = request.body;
+    return {};
+  }
   if (endpoint.body == file_body)
     return uploaded_file(request).map([&](std::string_view file) { call.body_text = file; });
   boost::system::error_code error;
   // ApiServer::parse() has made it, and nobody else refers to it yet.
   auto body = std::const_pointer_cast<boost::json::value>(call.body);
+  if (request.body.empty() && endpoint.optional_body)
+    body = std::make_shared<boost::json::value>(boost::json::object());
   if (!body) body = std::make_shared<boost::json::value>(boost::json::parse(request.body, error));
   if (error) return fail(Errc::malformed, "the body is not valid JSON: " + error.message());
   call.body = body;

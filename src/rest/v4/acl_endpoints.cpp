@@ -78,7 +78,7 @@ void list_stored_acl(ApiServer& api, const Call& call) {
       call, kind,
       one.name.empty() ? stored_acl(api).scan_rules(kind) : cursor_over(stored_acl(api).rules_of(one)),
       [](const StoredAcl& entry) { return entry.first.subject.name; });
-  if (call.endpoint->meta != Meta::page) return call.ok(Json::array(all_rows(found), stored_acl_json));
+  if (call.endpoint->meta == Meta::nodes) return call.ok(Json::array(all_rows(found), stored_acl_json));
   answer_page(api, call, std::move(found), stored_acl_json);
 }
 

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "admin/monitor/metrics.hpp"
+#include "rest/monitor/backend_figures.hpp"
 #include "rest/monitor/round_trips.hpp"
 #include "rest/server/api_server.hpp"
 
@@ -144,6 +145,10 @@ void record_rates(ApiServer& api, Now now) {
                 [&api, &context, now](const std::vector<node::QueryReply>& replies) {
                   const auto point = api.history().record(figures_of(context, replies), now.mono);
                   if (point) api.week().record(*point, now.wall);
+                  std::map<std::string, std::uint64_t> totals;
+                  for (const auto& [name, one] : backend_figures(context, replies, now))
+                    totals[name] = one.total;
+                  api.backend_rates().sample(totals, now.mono);
                 });
 }
 

@@ -191,6 +191,7 @@ void list_audit(ApiServer& api, const Call& call) {
     rows.resize(std::min(rows.size(), page.end()));
     rows.erase(rows.begin(), rows.begin() + static_cast<std::ptrdiff_t>(std::min(rows.size(), page.first())));
     Call::Members meta = page.meta(total, false);
+    if (call.v5) meta.emplace_back("hasnext", total > page.end());
     for (auto& note : gathered.notes()) meta.push_back(std::move(note));
     call.ok(Json::array(rows), meta);
   });

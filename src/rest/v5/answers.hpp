@@ -16,6 +16,14 @@ inline void bad_request(const Call& call, std::string_view message) {
   call.refuse(400, "BAD_REQUEST", message);
 }
 
+/// `run`, on a node that has a configuration.
+template <auto run>
+void configured(ApiServer& api, const Call& call) {
+  if (api.context().configuration == nullptr)
+    return call.fail(Code::unknown, "this node has no configuration");
+  run(api, call);
+}
+
 /// The usual status for the error of an operation.
 inline void refuse_with(const Call& call, const Error& error) {
   if (error.code == Errc::not_found) return call.refuse(404, "NOT_FOUND", error.message);
@@ -59,6 +67,14 @@ void answer_items(ApiServer& api, const Call& call, Cursor<Item> items, Wanted w
   if (std::ranges::any_of(call.endpoint->query, is_filter))
     items = only(std::move(items), [call, wanted](const Item& item) { return wanted(call, item); });
   answer_page(api, call, std::move(items), convert);
+}
+
+/// Of the routes for Prometheus. Empty: the call has been refused.
+inline std::string scrape_mode(const Call& call) {
+  std::string mode(call.get("mode").empty() ? "node" : call.get("mode"));
+  if (mode == "node" || mode == "all_nodes_aggregated" || mode == "all_nodes_unaggregated") return mode;
+  bad_request(call, "mode must be node, all_nodes_aggregated or all_nodes_unaggregated");
+  return {};
 }
 
 /// For answers that would be wrong without some node. False: the call has been refused.

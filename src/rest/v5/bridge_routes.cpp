@@ -7,8 +7,10 @@
 #include <deque>
 
 #include "rest/v4/rule_calls.hpp"
+#include "rest/v5/answers.hpp"
 #include "rest/v5/bridge_objects.hpp"
 #include "rest/v5/routes.hpp"
+#include "rest/v5/v4_data.hpp"
 #include "rule/sql/json.hpp"
 
 namespace meshmq::rest::v5 {
@@ -20,7 +22,7 @@ using rule::emqx5::Section;
 /// One call, and the object that it is about.
 class BridgeCall {
  public:
-  BridgeCall(ApiServer& api, const Call& call) : context_(api.context()), call_(call) {
+  BridgeCall(ApiServer& api, const Call& call) : api_(api), context_(api.context()), call_(call) {
     for (std::size_t i = 0; i < std::size(rule::emqx5::section_names); ++i) {
       if (call.endpoint->path.substr(1).starts_with(rule::emqx5::section_names[i]))
         section_ = static_cast<Section>(i);
@@ -89,15 +91,12 @@ class BridgeCall {
   void metrics() {
     const auto stored = find_or_refuse();
     if (!stored) return;
-    admin::gather_figures(
-        context_, {}, call_.now, [call = call_, id = stored->resource](const admin::NodeAnswers& figures) {
-          const rule::Value sink = admin::sink_summary(id, figures);
-          rule::Value nodes = rule::Value::list();
-          for (const rule::Value& node : sink["nodes"].items())
-            nodes.push(rule::Value::object({{"node", node["node"]}, {"metrics", metrics_of(node)}}));
-          call.ok(
-              admin::as_json(rule::Value::object({{"metrics", metrics_of(sink)}, {"node_metrics", nodes}})));
-        });
+    api_.ask_all({"v5_backends"}, call_.now, [self = *this, id = stored->resource](const Gathered& rates) {
+      admin::gather_figures(self.context_, {}, self.call_.now,
+                            [self, id, rates](const admin::NodeAnswers& figures) {
+                              self.call_.ok(admin::as_json(metrics_object(id, figures, rates)));
+                            });
+    });
   }
 
   void erase() {
@@ -249,6 +248,24 @@ class BridgeCall {
                                 {"received", sink["received"]}});
   }
 
+  static rule::Value metrics_object(const std::string& id, const admin::NodeAnswers& figures,
+                                    const Gathered& rates) {
+    const rule::Value sink = admin::sink_summary(id, figures);
+    rule::Value sum = metrics_of(sink);
+    rule::Value rates_by_node;
+    for (const auto& [name, report] : rates.reports) {
+      rates_by_node.set(name, first_row(report)["sink/" + id]["rates"]);
+      add_numbers(sum, rates_by_node[name]);
+    }
+    rule::Value nodes = rule::Value::list();
+    for (const rule::Value& node : sink["nodes"].items()) {
+      rule::Value own = metrics_of(node);
+      add_numbers(own, rates_by_node[node["node"].text()]);
+      nodes.push(rule::Value::object({{"node", node["node"]}, {"metrics", own}}));
+    }
+    return rule::Value::object({{"metrics", sum}, {"node_metrics", nodes}});
+  }
+
   rule::Value view(const BridgeObject& one, const admin::NodeAnswers& figures) const {
     rule::Value object = rule::without_secrets(one.object, hidden_from(call_));
     const rule::Value sink = admin::sink_summary(one.resource, figures);
@@ -267,6 +284,7 @@ class BridgeCall {
     return object;
   }
 
+  ApiServer& api_;
   admin::Context& context_;
   Call call_;
   Section section_ = Section::connectors;

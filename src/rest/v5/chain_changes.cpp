@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include "config/emqx5/sections.hpp"
+#include "config/schema/numbered_backends.hpp"
 #include "config/schema/schema.hpp"
 #include "hocon/reader.hpp"
 #include "rest/server/redaction.hpp"
@@ -25,7 +26,8 @@ config::emqx5::Host host_without_files(const ChainObjects& running) {
 }
 
 Result<std::map<std::string, std::string>> translated_keys(const ChainObjects& running,
-                                                           const rule::Value& part) {
+                                                           const rule::Value& part,
+                                                           std::set<std::string>* implied = nullptr) {
   auto tree = hocon::read(hocon::File{"request", rule::to_json(part)});
   if (!tree) return tl::unexpected<Error>(tree.error());
   const config::emqx5::Deployment deployment{
@@ -39,8 +41,10 @@ Result<std::map<std::string, std::string>> translated_keys(const ChainObjects& r
   }
   std::map<std::string, std::string> keys;
   for (const config::Setting& setting : translated.settings) keys[setting.key] = setting.value;
+  for (const config::Setting& setting : translated.defaults) {
+    if (implied != nullptr) implied->insert(setting.key);
+  }
   // The translator takes the one element for the whole chain.
-  keys.erase("auth_order");
   if (keys["acl_order"] != "file") keys.erase("acl_file");
   keys.erase("acl_order");
   return keys;
@@ -75,15 +79,19 @@ bool is_in_effect(const admin::Configuration& configuration, const ChainObjects&
 
 Result<std::set<std::string>> changed_keys(const admin::Configuration& configuration,
                                            const ChainObjects& running, const rule::Value& wanted,
-                                           const rule::Value& current) {
-  auto keys = translated_keys(running, wanted);
+                                           const rule::Value& current, std::string_view backend) {
+  std::set<std::string> implied;
+  auto keys = translated_keys(running, wanted, &implied);
   if (!keys) return tl::unexpected<Error>(keys.error());
   // What the request leaves out would return to its default.
   if (const auto before = translated_keys(running, current)) {
-    for (const auto& entry : *before) keys->try_emplace(entry.first);
+    for (const auto& entry : *before) {
+      if (!implied.contains(entry.first)) keys->try_emplace(entry.first);
+    }
   }
   std::set<std::string> changed;
-  for (const auto& [key, value] : *keys) {
+  for (const auto& [first, value] : *keys) {
+    const std::string key = config::key_of_backend(first, backend);
     if (!is_in_effect(configuration, running, key, value)) changed.insert(key);
   }
   return changed;

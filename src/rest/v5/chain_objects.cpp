@@ -4,6 +4,7 @@
 #include <algorithm>
 #include "base/text.hpp"
 #include "config/emqx5/translator.hpp"
+#include "config/schema/numbered_backends.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/server/redaction.hpp"
 #include "rule/sql/json.hpp"
@@ -135,58 +136,62 @@ void ChainObjects::add_tls(rule::Value& object, const std::string& backend, bool
   object.set("ssl", std::move(options));
 }
 
-void ChainObjects::add_http(rule::Value& object, Chain chain) const {
-  const std::string request = chain == Chain::authentication ? "auth.http.auth_req." : "auth.http.acl_req.";
+void ChainObjects::add_http(rule::Value& object, Chain chain, const std::string& backend) const {
+  const std::string prefix = fmt::format("auth.{}.", backend);
+  const std::string request = prefix + (chain == Chain::authentication ? "auth_req." : "acl_req.");
   copy(object, request, "url method");
   object.set("headers", below(request + "headers."));
   const std::string body = value(request + "body");
   object.set("body", body.empty() ? object_of_pairs(value(request + "params"))
                                   : rule::parse_json(body).value_or(body));
-  copy(object, "auth.http.", "request_timeout>timeout connect_timeout pool_size");
-  add_tls(object, "http", value(request + "url").starts_with("https:"));
+  copy(object, prefix, "request_timeout>timeout connect_timeout pool_size");
+  add_tls(object, backend, value(request + "url").starts_with("https:"));
 }
 
-void ChainObjects::add_jwt(rule::Value& object) const {
-  copy(object, "auth.jwt.",
+void ChainObjects::add_jwt(rule::Value& object, const std::string& backend) const {
+  const std::string prefix = fmt::format("auth.{}.", backend);
+  copy(object, prefix,
        "from secret secret_base64_encoded>secret_base64 public_key>pubkey endpoint>jwks acl_claim_name "
        "disconnect_after_expire");
-  const std::string endpoint = value("auth.jwt.jwks");
+  const std::string endpoint = value(prefix + "jwks");
   object.set("use_jwks", !endpoint.empty());
   if (endpoint.empty())
-    object.set("algorithm", value("auth.jwt.pubkey").empty() ? "hmac-based" : "public-key");
-  object.set("verify_claims", below("auth.jwt.verify_claims."));
-  add_tls(object, "jwt", endpoint.starts_with("https:"));
+    object.set("algorithm", value(prefix + "pubkey").empty() ? "hmac-based" : "public-key");
+  object.set("verify_claims", below(prefix + "verify_claims."));
+  add_tls(object, backend, endpoint.starts_with("https:"));
 }
 
 void ChainObjects::add_database(rule::Value& object, Chain chain, const std::string& backend) const {
   const std::string prefix = fmt::format("auth.{}.", backend);
+  const std::string kind(config::kind_of_backend(backend));
   const std::string use = prefix + (chain == Chain::authentication ? "auth_" : "acl_");
   copy(object, prefix,
        "server servers database username password sentinel auth_source pool_size>pool query_timeout");
-  copy(object, prefix, backend + "_type>type");
+  copy(object, prefix, kind + "_type>type");
   copy(object, use, "query cmd collection>query.collection");
-  if (backend == "mongo") object.set("filter", object_of_pairs(value(use + "query.selector")));
+  if (kind == "mongo") object.set("filter", object_of_pairs(value(use + "query.selector")));
   if (chain == Chain::authentication)
     object.set("password_hash_algorithm",
-               hash_algorithm(value((backend == "mongo" ? use + "query." : prefix) + "password_hash")));
+               hash_algorithm(value((kind == "mongo" ? use + "query." : prefix) + "password_hash")));
   add_tls(object, backend, value(prefix + "ssl") == "on" || value(prefix + "ssl") == "true");
 }
 
 rule::Value ChainObjects::object_of(Chain chain, const std::string& backend) const {
+  const std::string kind(config::kind_of_backend(backend));
   rule::Value object = rule::Value::object({{"enable", true}});
   if (chain == Chain::authentication) {
-    object.set("mechanism", backend == "jwt" ? "jwt" : "password_based");
-    if (backend != "jwt") object.set("backend", emqx_backend_name(backend));
+    object.set("mechanism", kind == "jwt" ? "jwt" : "password_based");
+    if (kind != "jwt") object.set("backend", emqx_backend_name(kind));
     object.set("id", chain_id(chain, object));
   } else {
-    object.set("type", emqx_backend_name(backend));
+    object.set("type", emqx_backend_name(kind));
   }
   if (backend == "file") {
     copy(object, "", value("acl_file").starts_with('{') ? "rules>acl_file" : "path>acl_file");
-  } else if (backend == "http") {
-    add_http(object, chain);
-  } else if (backend == "jwt") {
-    add_jwt(object);
+  } else if (kind == "http") {
+    add_http(object, chain, backend);
+  } else if (kind == "jwt") {
+    add_jwt(object, backend);
   } else if (backend != node::built_in_member) {
     add_database(object, chain, backend);
   } else if (chain == Chain::authentication) {

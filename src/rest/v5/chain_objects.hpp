@@ -35,8 +35,8 @@ class ChainObjects {
   void copy(rule::Value& object, const std::string& prefix, std::string_view names) const;
   /// All keys that begin with `prefix`.
   rule::Value below(const std::string& prefix) const;
-  void add_http(rule::Value& object, Chain chain) const;
-  void add_jwt(rule::Value& object) const;
+  void add_http(rule::Value& object, Chain chain, const std::string& backend) const;
+  void add_jwt(rule::Value& object, const std::string& backend) const;
   void add_database(rule::Value& object, Chain chain, const std::string& backend) const;
   void add_tls(rule::Value& object, const std::string& backend, bool enabled) const;
 

@@ -6,6 +6,8 @@
 #include "rest/v5/answers.hpp"
 #include "rest/v5/chain_changes.hpp"
 #include "rest/v5/routes.hpp"
+#include "rest/v5/settings.hpp"
+#include "rule/sql/json.hpp"
 
 namespace meshmq::rest::v5 {
 
@@ -14,7 +16,8 @@ namespace {
 class ChainCall {
  public:
   ChainCall(ApiServer& api, const Call& call)
-      : configuration_(*api.context().configuration),
+      : api_(api),
+        configuration_(*api.context().configuration),
         running_(api.context(), !call.all_rights),
         call_(call),
         chain_(call.endpoint->path.starts_with("/authentication") ? Chain::authentication
@@ -46,7 +49,8 @@ class ChainCall {
       return bad_request(call_, fmt::format("the body describes {}, not {}", id, call_.get("id")));
     const auto current = find(id);
     auto changed = changed_keys(configuration_, running_, as_configuration(*request),
-                                current ? as_configuration(*current) : rule::Value::object());
+                                current ? as_configuration(*current) : rule::Value::object(),
+                                running_.backend_of(chain_, id));
     const rule::Value& enable = (*request)["enable"];
     if (changed && (!current || !enable.boolean(enable.text() != "false"))) changed->insert(order_key());
     if (is_unchanged(changed)) call_.endpoint->data.empty() ? call_.ok() : call_.ok(admin::as_json(*current));
@@ -55,10 +59,16 @@ class ChainCall {
   void show_settings() const { call_.ok(admin::as_json(running_.settings())); }
 
   void update_settings() const {
-    const auto request = request_object(call_);
+    auto request = request_object(call_);
     if (!request) return;
-    const rule::Value wanted = rule::Value::object({{"authorization", *request}});
-    if (is_unchanged(changed_keys(configuration_, running_, wanted, rule::Value::object()))) show_settings();
+    // Without a cache, no topic needs to be excluded from it.
+    if (rule::Value cache = (*request)["cache"]; cache["excludes"].is_list()) {
+      if (cache["excludes"].size() > 0) cache.set("enable", false);
+      cache.erase("excludes");
+      request->set("cache", cache);
+    }
+    change_settings(api_, call_, rule::to_json(rule::Value::object({{"authorization", *request}})),
+                    [&api = api_, call = call_] { ChainCall(api, call).show_settings(); });
   }
 
  private:
@@ -107,6 +117,7 @@ class ChainCall {
                              authenticates() ? "authentication" : "authorization", fmt::join(keys, ", ")));
   }
 
+  ApiServer& api_;
   const admin::Configuration& configuration_;
   const ChainObjects running_;
   const Call& call_;
@@ -189,7 +200,7 @@ constexpr Endpoint chain_route_rows[] = {
     {.method = "PUT",
      .path = "/authorization/settings",
      .name = "v5_update_acl_settings",
-     .help = "Status 501 unless it changes nothing",
+     .help = "Change the authorization settings on all nodes",
      .run = run_chain_call<&ChainCall::update_settings>,
      .data = "V5AclSettings",
      .body = "V5AclSettings"},

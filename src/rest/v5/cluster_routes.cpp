@@ -24,6 +24,17 @@ void erase_member(ApiServer& api, const Call& call) {
   answer_command(api, call, api.context().name, {"cluster", "force-leave", name});
 }
 
+void put_invitation(ApiServer& api, const Call& call) {
+  Body body(call.body.get());
+  const Duration limit(body.integer("timeout", 15'000, 5'000, 60'000));
+  if (!body.good()) return bad_request(call, body.problem());
+  if (!api.context().invite) return call.fail(Code::unknown, "this node cannot call other nodes");
+  if (call.get("node") == api.context().name) return bad_request(call, "a node cannot invite itself");
+  api.context().invite(std::string(call.get("node")), limit, [&api, call](const Result<void>& joined) {
+    joined ? get_cluster(api, call) : bad_request(call, joined.error().message);
+  });
+}
+
 Json export_object(const std::string& node_name, const admin::BackupFiles::File& file) {
   return Json::object({{"filename", file.name},
                        {"size", file.bytes},
@@ -68,6 +79,14 @@ constexpr Endpoint cluster_route_rows[] = {
      .help = "Get this node as `self`, and the running `nodes`",
      .run = get_cluster,
      .data = "object"},
+    {.method = "PUT",
+     .path = "/cluster/:node/invite",
+     .name = "v5_invite_node",
+     .help = "Make another node join this cluster",
+     .run = put_invitation,
+     .data = "object",
+     .body = "V5Invitation",
+     .optional_body = true},
     {.method = "DELETE",
      .path = "/cluster/:node/force_leave",
      .name = "v5_force_leave",

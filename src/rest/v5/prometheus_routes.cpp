@@ -80,9 +80,8 @@ Samples gathered_samples(admin::Context& context, const Gathered& gathered, std:
 }
 
 void get_prometheus_stats(ApiServer& api, const Call& call) {
-  const std::string mode(call.get("mode").empty() ? "node" : call.get("mode"));
-  if (mode != "node" && mode != "all_nodes_aggregated" && mode != "all_nodes_unaggregated")
-    return bad_request(call, "mode must be node, all_nodes_aggregated or all_nodes_unaggregated");
+  const std::string mode = scrape_mode(call);
+  if (mode.empty()) return;
   Question question{"v5_samples"};
   if (mode == "node") question.params["only"] = api.context().name;
   api.ask_all(question, call.now, [&api, call, mode](const Gathered& gathered) {
@@ -91,9 +90,6 @@ void get_prometheus_stats(ApiServer& api, const Call& call) {
     call.raw(exposition(gathered_samples(api.context(), gathered, mode)));
   });
 }
-
-constexpr Parameter mode_parameters[] = {
-    {"mode", "string", "node (default), all_nodes_aggregated or all_nodes_unaggregated"}};
 
 constexpr Endpoint prometheus_route_rows[] = {
     {.method = "GET",

@@ -131,7 +131,8 @@ constexpr Endpoint publish_route_rows[] = {
      .data = "V5Published",
      .body = "V5Message",
      .other_statuses = publish_statuses,
-     .audited = false},
+     .audited = false,
+     .open_to_publishers = true},
     {.method = "POST",
      .path = "/publish/bulk",
      .name = "v5_publish_bulk",
@@ -140,7 +141,8 @@ constexpr Endpoint publish_route_rows[] = {
      .data = "[V5Published]",
      .body = "[V5Message]",
      .other_statuses = publish_statuses,
-     .audited = false},
+     .audited = false,
+     .open_to_publishers = true},
 };
 
 }  // namespace

@@ -1,4 +1,5 @@
 #include "rest/v5/routes.hpp"
+#include "rest/v5/parity.hpp"
 #include "rest/v5/v4_data.hpp"
 
 #include <utility>
@@ -28,7 +29,6 @@ constexpr SharedRoute shared_routes[] = {
      "/clients/:clientid/authorization/cache"},
     {"delete_all_deactivated_alarms", "v5_clear_alarms", "DELETE", "/alarms"},
     {"clear_slow_subscriptions", "v5_clear_slow_subscriptions", "DELETE", "/slow_subscriptions"},
-    {"delete_data", "v5_delete_export", "DELETE", "/data/files/:filename"},
 };
 
 /// By the beginning of the path.
@@ -63,11 +63,13 @@ Endpoint as_v5(const SharedRoute& route) {
 std::vector<Endpoint> v5_rows() {
   std::vector<Endpoint> rows;
   for (const SharedRoute& route : shared_routes) rows.push_back(as_v5(route));
-  for (const auto table : {v5::node_routes,    v5::prometheus_routes, v5::client_routes,  v5::publish_routes,
-                           v5::ban_routes,     v5::chain_routes,      v5::user_routes,    v5::acl_routes,
-                           v5::counter_routes, v5::listener_routes,   v5::message_routes, v5::session_routes,
-                           v5::account_routes, v5::watch_routes,      v5::cluster_routes, v5::backend_routes,
-                           v5::rule_routes,    v5::bridge_routes,     v5::exhook_routes,  v5::queue_routes}) {
+  for (const auto table :
+       {v5::node_routes,      v5::prometheus_routes, v5::client_routes,  v5::publish_routes,
+        v5::ban_routes,       v5::chain_routes,      v5::user_routes,    v5::acl_routes,
+        v5::counter_routes,   v5::listener_routes,   v5::message_routes, v5::session_routes,
+        v5::account_routes,   v5::watch_routes,      v5::cluster_routes, v5::file_routes,
+        v5::rebalance_routes, v5::config_routes,     v5::backend_routes, v5::rule_routes,
+        v5::bridge_routes,    v5::exhook_routes,     v5::queue_routes,   v5::meshmq_routes}) {
     for (const Endpoint& endpoint : table()) rows.push_back(endpoint);
   }
   for (Endpoint& endpoint : rows) endpoint.v5 = true;

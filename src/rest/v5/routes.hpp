@@ -12,6 +12,8 @@ inline constexpr Parameter page_limit = {"limit", "integer",
                                          "Rows per page: 100, or up to management.max_row_limit"};
 
 inline constexpr Parameter page_only[] = {page_number, page_limit};
+inline constexpr Parameter mode_parameters[] = {
+    {"mode", "string", "node (default), all_nodes_aggregated or all_nodes_unaggregated"}};
 
 std::span<const Endpoint> node_routes();
 std::span<const Endpoint> prometheus_routes();
@@ -30,6 +32,9 @@ std::span<const Endpoint> session_routes();
 std::span<const Endpoint> account_routes();
 std::span<const Endpoint> watch_routes();
 std::span<const Endpoint> cluster_routes();
+std::span<const Endpoint> config_routes();
+std::span<const Endpoint> rebalance_routes();
+std::span<const Endpoint> file_routes();
 std::span<const Endpoint> backend_routes();
 std::span<const Endpoint> rule_routes();
 std::span<const Endpoint> bridge_routes();

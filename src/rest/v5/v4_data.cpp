@@ -37,8 +37,12 @@ void answer_values(ApiServer& api, const Call& call, std::vector<rule::Value> ro
 
 void add_numbers(rule::Value& sum, const rule::Value& part) {
   for (const rule::Member& member : part.members()) {
-    if (member.value.is_number())
-      sum.set(member.name(), sum[member.name()].integer() + member.value.integer());
+    const rule::Value before = sum[member.name()];
+    if (member.value.is_integer() && (before.is_integer() || before.is_missing())) {
+      sum.set(member.name(), before.integer() + member.value.integer());
+    } else if (member.value.is_number()) {
+      sum.set(member.name(), before.real() + member.value.real());
+    }
   }
 }
 

@@ -82,7 +82,10 @@ class Translator {
 
   void action() {
     const std::string resource = connector_id();
-    add_action(resource, take(object_, "parameters"), take(object_, "local_topic"));
+    Value parameters = take(object_, "parameters");
+    // EMQX leaves this copy of local_topic when it converts a bridge, and does not read it.
+    if (type_.name == "mqtt" && parameters.is_object()) parameters.erase("local");
+    add_action(resource, parameters, take(object_, "local_topic"));
     params_of(object_, {});
   }
 
@@ -166,7 +169,10 @@ class Translator {
       refuse("ssl.enable: expected true or false");
     if (!tls && !object_["url"].text().starts_with("https:")) object_.erase("ssl");
     if (object_["authentication"].text() == "none") object_.erase("authentication");
+    if (to_boolean(object_["srv_record"]) == false) object_.erase("srv_record");
     Value config = params_of(object_, type_.connector);
+    if (type_.name == "kafka_producer" && config["server_name_indication"].text() == "auto")
+      config.erase("server_name_indication");
     if (type_.name == "influxdb" && config["url"].text().find("://") == std::string_view::npos)
       config.set("url", fmt::format("{}://{}", tls ? "https" : "http", config["url"].text()));
     if (type_.name != "mqtt") return config;
@@ -187,6 +193,8 @@ class Translator {
   void add_action(const std::string& resource, const Value& parameters, const Value& local_topic) {
     Value params = params_of(parameters, type_.parameters);
     params.set(resource_param, resource);
+    warn_if_empty("payload", parameters["payload"], "all columns are sent as JSON");
+    warn_if_empty("message.key", parameters["message"]["key"], "the client ID is the key");
     result_.definitions.actions.push_back(
         {.action = {.id = id_, .name = std::string(type_.action), .params = to_json(params)},
          .description = description_,
@@ -197,6 +205,12 @@ class Translator {
     add_rule(
         egress_rule_id(id_), local_topic.text(),
         {.name = std::string(shared_action), .params = to_json(Value::object({{shared_action_param, id_}}))});
+  }
+
+  void warn_if_empty(std::string_view member, const Value& value, std::string_view outcome) {
+    if (value == Value(""))
+      result_.warnings.push_back(
+          {fmt::format("{}.{}", path_, member), fmt::format("is empty, so {}, unlike in EMQX", outcome)});
   }
 
   void add_source(Value& config, const Value& remote, const Value& local) {

@@ -20,17 +20,26 @@ std::vector<Field> with_tls(std::vector<Field> fields, std::string_view enable_p
   return fields;
 }
 
+// An action without `sql` writes to EMQX's example table.
+constexpr std::string_view default_pgsql_statement =
+    R"j("INSERT INTO t_mqtt_msg (msgid, topic, qos, payload, arrived) VALUES )j"
+    R"j((${id}, ${topic}, ${qos}, ${payload}, to_timestamp(${timestamp}::bigint / 1000))")j";
+constexpr std::string_view default_mysql_statement =
+    R"j("INSERT INTO t_mqtt_msg (msgid, topic, qos, payload, arrived) VALUES )j"
+    R"j((${id}, ${topic}, ${qos}, ${payload}, from_unixtime(${timestamp} / 1000))")j";
+
 Type sql_type(std::string_view name, std::string_view resource, std::string_view action) {
+  const bool is_mysql = name == "mysql";
   return {name,
           resource,
           action,
           with_tls({{"server", "server"},
                     {"database", "database"},
-                    {"username", "username"},
+                    {"username", "username", Form::same, is_mysql ? R"("root")" : ""},
                     {"password", "password"},
                     {"pool_size", "pool_size"}},
                    "ssl"),
-          {{"sql", "sql"}}};
+          {{"sql", "sql", Form::same, is_mysql ? default_mysql_statement : default_pgsql_statement}}};
 }
 
 Type http_connector_type() {
@@ -38,7 +47,7 @@ Type http_connector_type() {
           "web_hook",
           "data_to_webserver",
           with_tls({{"url", "url"},
-                    {"headers", "headers"},
+                    {"headers", "headers", Form::same, R"({"accept":"application/json"})"},
                     {"pool_size", "pool_size"},
                     {"connect_timeout", "connect_timeout", Form::millis, R"("15s")"},
                     {"request_timeout", "request_timeout", Form::millis, R"("45s")"}},
@@ -58,7 +67,8 @@ Type mqtt_connector_type() {
                     {"clean_start", "clean_start"},
                     {"keepalive", "keepalive", Form::same, R"("160s")"},
                     {"bridge_mode", "bridge_mode"},
-                    {"retry_interval", "retry_interval", Form::millis},
+                    {"retry_interval", "retry_interval", Form::millis, R"("15s")"},
+                    {"connect_timeout", "connect_timeout"},
                     {"reconnect_interval", "reconnect_interval", Form::millis, R"("15s")"},
                     {"max_inflight", "max_inflight_size"},
                     {"pool_size", "pool_size"}},
@@ -100,11 +110,28 @@ Type kafka_connector_type() {
            {"message.timestamp", "timestamp"}}};
 }
 
+Type mongodb_connector_type() {
+  return {"mongodb",
+          "backend_mongo",
+          "data_to_mongo",
+          with_tls({{"parameters.server", "server"},
+                    {"parameters.servers", "server"},
+                    {"parameters.replica_set_name", "replica_set"},
+                    {"parameters.mongo_type", ""},
+                    {"database", "database"},
+                    {"auth_source", "auth_source"},
+                    {"username", "username"},
+                    {"password", "password"},
+                    {"pool_size", "pool_size"}},
+                   "ssl"),
+          {{"collection", "collection", Form::same, R"("mqtt")"}, {"payload_template", "payload_tmpl"}}};
+}
+
 Type influxdb_connector_type() {
   return {"influxdb",
           "influxdb",
           "data_to_influxdb",
-          with_tls({{"server", "url"},
+          with_tls({{"server", "url", Form::same, R"("127.0.0.1:8086")"},
                     {"parameters.database", "database"},
                     {"parameters.username", "username"},
                     {"parameters.password", "password"},
@@ -155,6 +182,11 @@ constexpr auto members_without_effect = std::to_array<std::string_view>({"resour
                                                                          "partitions_limit",
                                                                          "kafka_header_value_encode_mode",
                                                                          "parameters.influxdb_type",
+                                                                         "parameters.w_mode",
+                                                                         "parameters.r_mode",
+                                                                         "topology",
+                                                                         "use_legacy_protocol",
+                                                                         "undefined_vars_as_null",
                                                                          "tags"});
 
 constexpr Field source_table[] = {
@@ -167,8 +199,10 @@ std::span<const Type> types() {
                                         mqtt_connector_type(),
                                         sql_type("pgsql", "backend_pgsql", "data_to_pgsql"),
                                         sql_type("timescale", "backend_pgsql", "data_to_pgsql"),
+                                        sql_type("matrix", "backend_pgsql", "data_to_pgsql"),
                                         sql_type("mysql", "backend_mysql", "data_to_mysql"),
                                         redis_connector_type(),
+                                        mongodb_connector_type(),
                                         kafka_connector_type(),
                                         influxdb_connector_type()};
   return all;

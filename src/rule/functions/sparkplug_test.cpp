@@ -61,6 +61,40 @@ TEST_F(SparkplugTest, OnlySignedTypesGetASign) {
   EXPECT_EQ(sql.value("spb_value(payload)", R"({"is_null":true,"int_value":0})"), "null");
 }
 
+TEST_F(SparkplugTest, ValuesThatOtherDecodersGotWrong) {
+  struct Case {
+    const char* report;
+    const char* metric;
+    const char* value;
+  };
+  const Case cases[] = {
+      {"tahu#71", R"({"datatype":1,"int_value":4294967168})", "-128"},
+      {"tahu#89", R"({"datatype":7,"int_value":4294967295})", "4294967295"},
+      {"tahu#179", R"({"datatype":7,"long_value":4294967295})", "4294967295"},
+      {"tahu#88", R"({"datatype":13,"long_value":1800000000123})", "1800000000123"},
+      {"tahu#446", R"({"datatype":26,"bytes_value":"AH+AyP8="})", R"("AH+AyP8=")"},
+      {"pysparkplug#26", R"({"datatype":2,"int_value":4294967209})", "-87"},
+      {"SparkplugNet#96", R"({"datatype":3,"int_value":-1})", "-1"},
+      {"json-scada#66", R"({"datatype":4,"long_value":-9007199254740993})", "-9007199254740993"},
+      {"json-scada#66", R"({"datatype":8,"long_value":18446744073709551615})", "18446744073709551615"},
+      {"benthos-umh#454", R"({"name":"heat","alias":0,"int_value":4294967284})", "-12"},
+      {"benthos-umh#454, without an alias", R"({"name":"heat","int_value":4294967284})", "-12"},
+  };
+  announce("NBIRTH/n");
+  for (const Case& one : cases) {
+    Workspace work;
+    const std::string payload = encode_sparkplug(
+        *parse_json(std::string("{\"metrics\":[") + one.metric + "]}"), SparkplugBytes::base64, work);
+    const auto data =
+        mqtt::Message::make({.topic = "site/spBv1.0/g/NDATA/n", .payload = payload, .publisher = "edge"});
+    births.observe(*data);
+    EXPECT_EQ(sql.run(R"(FOREACH spb_decode(payload) AS p, p.metrics AS m DO spb_value(m) AS v FROM "#")",
+                      mqtt::Event{.message = data.get()}),
+              std::string("{\"v\":") + one.value + "}")
+        << one.report;
+  }
+}
+
 TEST_F(SparkplugTest, BadInputFailsTheRule) {
   for (const char* bytes : {"\x12\x05\x0a", "\x10\x01", "\x08\xff", "{}"})
     EXPECT_TRUE(fails("spb_decode(payload)", bytes, "not valid Sparkplug B"));

@@ -53,7 +53,8 @@ bool matches_any(const Patterns& patterns, std::string_view key) {
 
 /// Paths are a matter of each machine.
 bool is_cluster_wide(std::string_view key) {
-  return matches_any(cluster_wide_keys, key) && !key.ends_with("file") && key != "auth.jwt.pubkey";
+  return matches_any(cluster_wide_keys, key) && !key.ends_with("file") &&
+         !config::matches("auth.*.pubkey", key);
 }
 
 /// Values may be secrets, so a hash that cannot be inverted; never Profiles::any_value.

@@ -33,9 +33,11 @@ inline Result<void> add_auth_backends(boost::asio::io_context& io, const config:
     control.access().chain().set_offload(offload);
     control.access().chain().set_initial_attributes(*attributes);
   });
-  for (const access::BackendKind& kind : access::backend_kinds()) {
-    const access::BackendSettings settings(config.access, kind.name);
-    auto backend = kind.make({io, settings, answer, log});
+  const auto slots = access::backend_slots(config.access);
+  if (!slots) return tl::unexpected<Error>(slots.error());
+  for (const access::BackendSlot& slot : *slots) {
+    const access::BackendSettings settings(config.access, slot.name);
+    auto backend = slot.make({io, settings, answer, log});
     if (!backend) return tl::unexpected<Error>(std::move(backend.error()));
     if (!*backend) continue;
     const auto on_error = settings.text("on_error") == "ignore" ? node::OnError::ignore : node::OnError::deny;

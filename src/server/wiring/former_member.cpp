@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "net/io/clock.hpp"
+#include "server/wiring/invitations.hpp"
 #include "server/wiring/original_node.hpp"
 
 namespace meshmq::server {
@@ -25,15 +26,8 @@ Result<void> FormerMember::decide(std::string former, const config::Config& conf
                                   std::shared_ptr<erldist::SecureChannels> tls, std::uint64_t seed) {
   name_ = std::move(former);
   const config::Mesh& mesh = config.mesh;
-  const mesh::RpcTarget credentials{.node = name_,
-                                    .cookie = mesh.cookie,
-                                    .ipv6 = mesh.ipv6(),
-                                    .epmd_port = mesh.epmd_port,
-                                    .epmd = mesh.epmd,
-                                    .dist_port = mesh.dist_listen_min,
-                                    .tls = std::move(tls),
-                                    .previous_cookie = mesh.previous_cookie,
-                                    .allow_plaintext = mesh.allow_plaintext};
+  mesh::RpcTarget credentials = rpc_target(mesh, name_);
+  credentials.tls = std::move(tls);
   const bool is_copy = !name_.empty() && is_running({name_, read_data_id(data_), membership_.peers_of(name_)},
                                                     credentials, mesh.net_ticktime);
   auto image = is_copy ? membership_.detach_from(name_, seed) : membership_.read(name_);

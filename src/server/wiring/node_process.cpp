@@ -43,6 +43,7 @@
 #include "server/wiring/former_member.hpp"
 #include "server/wiring/forward_bridge.hpp"
 #include "server/wiring/hook_wiring.hpp"
+#include "server/wiring/invitations.hpp"
 #include "server/wiring/management.hpp"
 #include "server/wiring/node_files.hpp"
 #include "server/wiring/original_node.hpp"
@@ -186,6 +187,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   std::vector<net::WorkerThread*> worker_pointers_;
   AclSource acl_;
   WorkPool pool_;
+  Invitations invitations_{io_, config_};
   ProcessHost host_;
   ControlShell shell_;
   ControlTicker ticker_{io_, worker_pointers_, [this](auto late) { tick(late); }};
@@ -318,6 +320,7 @@ Result<void> NodeProcess::Impl::start_control() {
   store_->begin(config_);
   control_->integration().set_configured(config_.rules, now);
   context_ = std::make_unique<admin::Context>(config_.node.name, *control_, host_, now);
+  context_->invite = std::bind_front(&Invitations::invite, &invitations_);
   context_->audit.configure(audit_settings(config_));
   commands_ = std::make_unique<admin::CommandTable>(*context_);
   sys_topics_ = std::make_unique<admin::SysTopics>(*context_, sys_intervals(config_));
