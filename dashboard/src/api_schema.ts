@@ -850,6 +850,7 @@ export interface components {
             messages: components["schemas"]["V5BacklogMessage"][];
         };
         V5BacklogMessage: {
+            id: string;
             topic: string;
             payload: string;
             payload_bytes: number;

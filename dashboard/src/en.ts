@@ -591,7 +591,7 @@ export const en = {
   "sinks.bridgeHelp":
     "The topics in forwards are sent unchanged. To filter or change messages, create a rule with the action “Publish to an MQTT broker”.",
   "sinks.deadLetters": "Dead letters",
-  "sinks.deadLettersHelp": "Dead letters: {n}. The oldest are listed. Correct the cause, then replay them.",
+  "sinks.deadLettersHelp": "Dead letters: {n}. Correct the cause, then replay them.",
   "sinks.replay": "Replay",
   "sinks.replayAll": "Replay all",
   "sinks.drop": "Drop",

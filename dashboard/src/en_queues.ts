@@ -28,5 +28,7 @@ export const enQueues = {
   "queues.purgeHelp": "The waiting messages of {name} will be discarded.",
   "queues.requeue": "Requeue",
   "queues.requeueHelp": "The dead letters will move to the end of {name}.",
+  "queues.retry": "Retry",
+  "queues.dropHelp": "This dead letter will be discarded.",
   "queues.deleteHelp": "{name} will be deleted with its messages and dead letters.",
 } as const;

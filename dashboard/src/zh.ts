@@ -579,7 +579,7 @@ export const zh: Record<keyof typeof en, string> = {
   "sinks.bridgeHelp":
     "forwards 中的主题会原样发送。要筛选或修改消息，请创建带有“发布到 MQTT 服务器”动作的规则。",
   "sinks.deadLetters": "死信",
-  "sinks.deadLettersHelp": "死信：{n} 条。此处列出最早的记录。请先排除原因，再重放。",
+  "sinks.deadLettersHelp": "死信：{n} 条。请先排除原因，再重放。",
   "sinks.replay": "重放",
   "sinks.replayAll": "全部重放",
   "sinks.drop": "丢弃",

@@ -28,5 +28,7 @@ export const zhQueues = {
   "queues.purgeHelp": "{name} 中等待的消息将被丢弃。",
   "queues.requeue": "重新入队",
   "queues.requeueHelp": "死信将移到 {name} 的末尾。",
+  "queues.retry": "重试",
+  "queues.dropHelp": "这条死信将被丢弃。",
   "queues.deleteHelp": "{name} 及其消息和死信将被删除。",
 };

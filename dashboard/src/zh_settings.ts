@@ -175,6 +175,12 @@ export const zhSettings: Record<string, string> = {
   "Number of log files to keep, including the current one": "保留的日志文件个数，包括当前文件",
   "Load balancing strategy for shared subscriptions; hash is an alias of hash_clientid":
     "共享订阅中由哪个成员接收消息；hash 即 hash_clientid",
+  "How long QoS 1 messages of a shared subscription stay queued for a connected member while another is idle; false: no limit":
+    "有其他成员空闲时，共享订阅的 QoS 1 消息在某个在线成员的队列中最多等待多久；false：不限",
+  "How long a member of a shared subscription can be offline before its unacknowledged QoS 1 messages go to other members; false: until its session ends":
+    "共享订阅的成员离线多久后，其未确认的 QoS 1 消息转给其他成员；false：直到其会话结束",
+  "How long a member of a shared subscription may take for one QoS 1 message while another is idle, before it is disconnected and its messages go to other members; false: no limit":
+    "有其他成员空闲时，共享订阅的成员处理一条 QoS 1 消息的最长时间，超时后断开其连接并将消息转给其他成员；false：不限",
   "Prefer members of a shared subscription that can receive a QoS 1 or 2 message immediately to members that would queue it":
     "QoS 1 和 QoS 2 消息优先发给能立即接收的成员，而不是放入队列",
   "Maximum number of retained messages; 0: unlimited": "保留消息的最大数量；0：不限",

@@ -42,11 +42,7 @@ bool is_ordered_job(const Plan& plan, const ClientPlan& client, std::uint64_t me
 }
 
 bool routes_queues(const Plan& plan, Process& process) {
-  return plan.config.queues.empty() || process.worker(0)
-                                           .broker()
-                                           .queues()
-                                           .answer({broker::BacklogRequest::Action::await_route, "jobs"})
-                                           .found;
+  return plan.config.queues.empty() || process.worker(0).broker().queues().is_routed("jobs");
 }
 
 }  // namespace meshmq::sim

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "node/integration/integration.hpp"
+#include "node/queues/queue_control.hpp"
 #include "sim/combined/combined.hpp"
 #include "sim/combined/hook_servers.hpp"
 
@@ -33,7 +34,10 @@ void Combined::keep_correcting(const std::weak_ptr<Process>& process) {
     if (!alive) return;
     alive->with_control([definitions = definitions_of(plan_, true)](node::Control& control, Now now) {
       control.integration().set_configured(definitions, now);
-      (void)control.integration().order_dead_letters("faulty", node::DeadLetterOrder::replay, {});
+      const broker::BacklogRequest replay{broker::BacklogAction::requeue,
+                                          control.integration().dead_letters("faulty")};
+      if (replay.backlog.requeued)
+        control.queues().ask({}, replay, std::make_shared<broker::BacklogReply>(), now);
     });
     keep_correcting(process);
   });

@@ -196,9 +196,11 @@ void Broker::tick(Now now) {
   parts_->pacing.tick(now);
   parts_->publishing.release_held(now);
   parts_->life.tick(now);
-  parts_->world.shared.stranded().tick(now);
+  for (const ConnId hung : parts_->world.shared.stranded().tick(now))
+    parts_->closing.fail_hung(hung, "no PUBACK within broker.shared_ack_timeout", now);
   parts_->transfer.tick(now);
   if (parts_->world.queues) parts_->queues.tick(now);
+  parts_->queues.backlogs().tick(now);
   parts_->world.journal.tick(now);
   parts_->world.observation.tick(now);
 }

@@ -323,8 +323,7 @@ void WorkerRouting::count_discards(broker::Metrics& metrics) const {
 
 /// A session that may have a duplicate elsewhere keeps its messages.
 void WorkerRouting::offer_stranded() {
-  if (!hint_replay_.unambiguous()) return;
-  for (const std::string& group : worker_.broker.shared().stranded().take_offers())
+  for (const std::string& group : worker_.broker.shared().stranded().take_offers(hint_replay_.unambiguous()))
     tell(StrandedSignal::offer, group);
 }
 

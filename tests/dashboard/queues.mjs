@@ -45,6 +45,16 @@ await run({
     await shows(walk, "jobs", "messages=0, inflight=0, consumers=0, dead_letters=0");
   },
 
+  async "retries a dead letter of the second page"(walk) {
+    const { page, hand } = walk;
+    await page.reload();
+    await hand.button("Dead letters", hand.row("large")).click();
+    await hand.button("Next page", hand.dialog()).click();
+    await page.getByText("3 of 23 messages").waitFor();
+    await hand.button("Retry").first().click();
+    await shows(walk, "large", "messages=1, inflight=0, consumers=0, dead_letters=22");
+  },
+
   async "shows the backlog of a session"({ browser, hand }) {
     await browser.go("/clients/crashes");
     await hand.button("Backlog").click();

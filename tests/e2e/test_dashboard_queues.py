@@ -15,6 +15,12 @@ class DashboardQueues(BrowserTest):
         client.receive_payloads(2)
         client.drop()
         eventually(lambda: "dead_letters=1" in node.ctl("queues", "list").out, "a dead letter")
+        node.ctl("queues", "create", "large", "big", "max_deliveries=1")
+        node.client().publish_all("big", ["x" * 300] * 23)
+        small = node.client(version=5, properties={"maximum_packet_size": 200})
+        small.subscribe("$queue/large", qos=1)
+        eventually(lambda: "dead_letters=23" in node.ctl("queues", "list").out, "two pages of dead letters")
+        small.disconnect()
         self.follow("queues", node)
 
 

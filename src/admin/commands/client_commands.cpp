@@ -23,7 +23,7 @@ constexpr UsageLine clients_usage[] = {
     {"clients kick <ClientId>", "Kick out a client"},
     {"clients refusals [<ClientId>]",
      "List recent denials, failed logins, drops and disconnects on all nodes"},
-    {"clients peek <ClientId> [<Count>]", "Show the first messages that wait for a client, on any node"},
+    {"clients peek <ClientId> [<Count> [<Page>]]", "List the messages that wait for a client, on any node"},
 };
 
 constexpr UsageLine subscriptions_usage[] = {
@@ -83,7 +83,7 @@ bool run_clients(Context& context, const Call& call) {
   } else if (call.is("show", 1)) {
     answer_formatted(context, with_location_hint(context, call, "clients"),
                      client_listing(context, call.words[1]), format_one_client);
-  } else if (call.is("peek", 1) || call.is("peek", 2)) {
+  } else if (call.is("peek", 1) || call.is("peek", 2) || call.is("peek", 3)) {
     peek_client(context, call);
   } else if (call.is("kick", 1)) {
     kick_client(context, call.words[1], call.now,

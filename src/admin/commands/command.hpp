@@ -58,7 +58,7 @@ struct Command {
 
 /// `routes match <Topic>`
 void match_routes(Context& context, const Call& call);
-/// `clients peek <ClientId> [<Count>]`
+/// `clients peek <ClientId> [<Count> [<Page>]]`
 void peek_client(Context& context, const Call& call);
 /// `cluster evacuate ...`, `cluster rebalance ...`; false: the words are no form of these.
 bool shed_clients(Context& context, const Call& call);

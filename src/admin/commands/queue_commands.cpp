@@ -5,7 +5,7 @@
 #include "admin/commands/command.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/context/row.hpp"
-#include "admin/queues/operations.hpp"
+#include "admin/queues/backlogs.hpp"
 #include "admin/queues/survey.hpp"
 #include "admin/queues/views.hpp"
 #include "rule/sql/json.hpp"
@@ -22,9 +22,9 @@ constexpr UsageLine queues_usage[] = {
     {"queues create <Name> <Filter> [<Field>=<Value>...]", "Declare a queue"},
     {"queues update <Name> <Field>=<Value>...", "Change settings of a queue"},
     {"queues delete <Name>", "Delete a queue, its messages and its dead letters"},
-    {"queues peek <Name> [<Count>]", "Show the first messages of a queue, or of <Name>.dead"},
-    {"queues purge <Name>", "Discard the waiting messages of a queue, or of <Name>.dead"},
-    {"queues requeue <Name>", "Return the dead letters of a queue to it"},
+    {"queues peek <Name> [<Count> [<Page>]]", "List the messages of a queue, or of <Name>.dead"},
+    {"queues purge <Name> [<Id>]", "Discard the waiting messages of a queue, or all or one of <Name>.dead"},
+    {"queues requeue <Name> [<Id>]", "Return all dead letters of a queue to it, or one"},
 };
 
 std::string queue_line(const rule::Value& queue) {
@@ -56,10 +56,10 @@ std::string backlog_lines(const rule::Value& backlog) {
     const std::string payload = sasl::from_base64(one["payload"].text()).value_or("");
     const bool is_text = topic::is_valid_utf8(payload);
     const std::string_view reason = one["dead_reason"].text();
-    text += format_row("Message(topic={}, from={}, at={}, inflight={}{}{}, {}={})\n", one["topic"].text(),
-                       one["from_clientid"].text(), format_datetime(one["publish_at"].integer()),
-                       one["inflight"].boolean(), reason.empty() ? "" : ", dead_reason=", reason,
-                       is_text ? "payload" : "payload_base64",
+    text += format_row("Message(topic={}, id={}, from={}, at={}, inflight={}{}{}, {}={})\n",
+                       one["topic"].text(), one["id"].text(), one["from_clientid"].text(),
+                       format_datetime(one["publish_at"].integer()), one["inflight"].boolean(),
+                       reason.empty() ? "" : ", dead_reason=", reason, is_text ? "payload" : "payload_base64",
                        is_text ? std::string_view(payload) : one["payload"].text());
   }
   return text + fmt::format("{} of {} messages\n", backlog["messages"].size(), backlog["count"].integer());
@@ -93,9 +93,9 @@ bool run_queue_declaration(Context& context, const Call& call) {
   return true;
 }
 
-void run_peek(Context& context, const Call& call, BacklogOf kind) {
-  peek_backlog(context, kind, call.words[1], call.words.size() > 2 ? call.words[2] : "", call.now,
-               queue_answer(call, backlog_lines));
+void run_backlog(Context& context, const Call& call, broker::BacklogAction action, BacklogOf kind) {
+  ask_backlog(context, backlog_call(action, kind, std::span(call.words).subspan(1)), call.now,
+              queue_answer(call, action == broker::BacklogAction::peek ? backlog_lines : cleared_line));
 }
 
 bool run_queues(Context& context, const Call& call) {
@@ -112,12 +112,12 @@ bool run_queues(Context& context, const Call& call) {
   } else if (call.is("delete", 1)) {
     const Result<void> deleted = delete_queue(context, words[1], call.now);
     deleted ? call.answer("ok\n", Json("ok")) : call.refuse(deleted.error().message);
-  } else if (call.is("peek", 1) || call.is("peek", 2)) {
-    run_peek(context, call, BacklogOf::queue);
-  } else if (call.is("purge", 1)) {
-    purge_queue(context, words[1], call.now, queue_answer(call, cleared_line));
-  } else if (call.is("requeue", 1)) {
-    requeue_dead_letters(context, words[1], call.now, queue_answer(call, cleared_line));
+  } else if (call.is("peek", 1) || call.is("peek", 2) || call.is("peek", 3)) {
+    run_backlog(context, call, broker::BacklogAction::peek, BacklogOf::queue);
+  } else if (call.is("purge", 1) || (call.is("purge", 2) && !words[2].empty())) {
+    run_backlog(context, call, broker::BacklogAction::purge, BacklogOf::queue);
+  } else if (call.is("requeue", 1) || (call.is("requeue", 2) && !words[2].empty())) {
+    run_backlog(context, call, broker::BacklogAction::requeue, BacklogOf::queue);
   } else {
     return false;
   }
@@ -129,7 +129,7 @@ constexpr Command queue_rows[] = {{"queues", queues_usage, run_queues, {}, "list
 }  // namespace
 
 void peek_client(Context& context, const Call& call) {
-  run_peek(context, call, BacklogOf::session);
+  run_backlog(context, call, broker::BacklogAction::peek, BacklogOf::session);
 }
 
 std::span<const Command> queue_commands() {

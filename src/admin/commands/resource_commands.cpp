@@ -2,6 +2,7 @@
 
 #include "admin/commands/rule_options.hpp"
 #include "admin/context/row.hpp"
+#include "admin/queues/backlogs.hpp"
 #include "admin/rules/operations.hpp"
 #include "admin/rules/views.hpp"
 #include "rule/actions/registry.hpp"
@@ -31,9 +32,10 @@ constexpr UsageLine sinks_usage[] = {
     {"sinks list", "List the state and backlog of each resource, summed over all nodes"},
     {"sinks show <ResourceId>", "Show them for each node"},
     {"sinks discard <ResourceId>", "Erase the records that have not been delivered"},
-    {"sinks dead-letters <ResourceId>", "List the 100 oldest dead letters, with their errors"},
-    {"sinks replay <ResourceId> [<RecordId>]", "Queue all dead letters again, or a listed one"},
-    {"sinks drop <ResourceId> [<RecordId>]", "Erase all dead letters, or a listed one"},
+    {"sinks dead-letters <ResourceId> [<Count> [<Page>]]",
+     "List dead letters with their errors, oldest first"},
+    {"sinks replay <ResourceId> [<RecordId>]", "Queue all dead letters again, or one"},
+    {"sinks drop <ResourceId> [<RecordId>]", "Erase all dead letters, or one"},
 };
 
 constexpr RequestOption resource_options[] = {{"-i", "--id", "id"},
@@ -165,23 +167,21 @@ bool run_resource_types(Context&, const Call& call) {
 }
 
 bool run_dead_letters(Context& context, const Call& call) {
-  if (call.is("dead-letters", 1)) {
-    list_dead_letters(context, call.words[1], call.now, [call](const Result<rule::Value>& rows) {
-      rows ? answer_rows(call, *rows, dead_letter_line, false)
-           : call.refuse("Error: " + rows.error().message);
-    });
-    return true;
-  }
+  using enum broker::BacklogAction;
+  const bool lists = call.is("dead-letters", 1) || call.is("dead-letters", 2) || call.is("dead-letters", 3);
   const bool replays = call.is("replay", 1) || call.is("replay", 2);
-  if ((!replays && !call.is("drop", 1) && !call.is("drop", 2)) || call.words.back().empty()) return false;
-  const auto answer = [call, replays](const Result<std::int64_t>& count) {
-    if (!count) return call.refuse("Error: " + count.error().message);
-    call.answer(format_row("{} {} dead letters\n", replays ? "Replaying" : "Dropping", *count),
-                Json::object({{"count", *count}}));
+  if ((!lists && !replays && !call.is("drop", 1) && !call.is("drop", 2)) || call.words.back().empty())
+    return false;
+  const auto answer = [call, lists, replays](const Result<rule::Value>& letters) {
+    if (!letters) return call.refuse("Error: " + letters.error().message);
+    if (lists) return answer_rows(call, (*letters)["messages"], dead_letter_line, false);
+    const std::int64_t count = (*letters)["count"].integer();
+    call.answer(format_row("{} {} dead letters\n", replays ? "Replaying" : "Dropping", count),
+                Json::object({{"count", count}}));
   };
-  order_dead_letters(context, call.words[1],
-                     replays ? node::DeadLetterOrder::replay : node::DeadLetterOrder::drop,
-                     call.words.size() > 2 ? call.words[2] : "", call.now, answer);
+  const broker::BacklogAction change = replays ? requeue : purge;
+  ask_backlog(context, backlog_call(lists ? peek : change, BacklogOf::sink, std::span(call.words).subspan(1)),
+              call.now, answer);
   return true;
 }
 

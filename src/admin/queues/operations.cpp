@@ -6,15 +6,12 @@
 
 #include "admin/queues/survey.hpp"
 #include "admin/queues/views.hpp"
-#include "base/quantity.hpp"
 #include "node/queues/queue_control.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::admin {
 
 namespace {
-
-using BacklogAction = broker::BacklogRequest::Action;
 
 node::QueueDeclarations& queue_declarations(Context& context) {
   return context.control.queues().declarations();
@@ -28,37 +25,25 @@ void describe_queues(Context& context, Wanted wanted, Now now, const QueueDone& 
     if (wanted(queue)) queues.push_back(queue);
   }
   if (queues.empty()) return done(rule::Value::list());
-  survey_queue_stats(context, now, [&context, queues, done](const std::vector<rule::Value>& answers) {
-    std::map<std::string, rule::Value> stats;
-    for (const rule::Value& answer : answers) {
-      for (const rule::Member& member : answer.members()) stats.emplace(member.name(), member.value);
-    }
-    rule::Value views = rule::Value::list();
-    for (const broker::QueueDefinition& queue : queues) {
-      rule::Value view = queue_view(queue);
-      view.set("configured", queue_declarations(context).is_configured(queue.name));
-      if (rule::Value& own = stats[queue.name]; own.is_object()) {
-        own.set("dead_letters",
-                stats[queue.name + std::string(broker::dead_queue_suffix)]["messages"].integer());
-        view.set("stats", own);
-      }
-      views.push(std::move(view));
-    }
-    done(views);
-  });
-}
-
-void ask_backlog(Context& context, const broker::BacklogRequest& request, Now now, const QueueDone& done) {
-  const bool of_session = request.action == BacklogAction::peek_session;
-  if (const auto queue = queue_declarations(context).find(request.name); !queue && !of_session)
-    return done(tl::unexpected<Error>(queue.error()));
-  survey_backlog(context, request, now, [=](const std::vector<rule::Value>& answers) {
-    const auto found = std::ranges::find_if(answers, &rule::Value::is_object);
-    if (found != answers.end()) return done(*found);
-    if (of_session && std::ranges::all_of(answers, &rule::Value::is_null))
-      return done(fail(Errc::not_found, fmt::format("no running node has a session for '{}'", request.name)));
-    done(fail(Errc::unreachable, fmt::format("the node that has '{}' did not respond", request.name)));
-  });
+  survey_queue_nodes(
+      context, {"stats"}, now, [&context, queues, done](const std::vector<rule::Value>& answers) {
+        std::map<std::string, rule::Value> stats;
+        for (const rule::Value& answer : answers) {
+          for (const rule::Member& member : answer.members()) stats.emplace(member.name(), member.value);
+        }
+        rule::Value views = rule::Value::list();
+        for (const broker::QueueDefinition& queue : queues) {
+          rule::Value view = queue_view(queue);
+          view.set("configured", queue_declarations(context).is_configured(queue.name));
+          if (rule::Value& own = stats[queue.name]; own.is_object()) {
+            own.set("dead_letters",
+                    stats[queue.name + std::string(broker::dead_queue_suffix)]["messages"].integer());
+            view.set("stats", own);
+          }
+          views.push(std::move(view));
+        }
+        done(views);
+      });
 }
 
 broker::ExplainStep explain_queue(const rule::Value& queue, mqtt::QoS qos) {
@@ -79,8 +64,6 @@ broker::ExplainStep explain_queue(const rule::Value& queue, mqtt::QoS qos) {
 
 }  // namespace
 
-// ---------------------------------------------------------------- declarations
-
 void list_queues(Context& context, Now now, const QueueDone& done) {
   const auto is_declared = [](const broker::DeclaredQueue& queue) { return !queue.holds_dead_letters; };
   describe_queues(context, is_declared, now, done);
@@ -98,9 +81,8 @@ void create_queue(Context& context, const broker::QueueFields& fields, Now now, 
   if (const auto created = queue_declarations(context).create(fields, now); !created)
     return done(tl::unexpected<Error>(created.error()));
   const std::string& name = fields.at("name");
-  survey_backlog(
-      context, {BacklogAction::await_route, name}, now,
-      [=, &context](const std::vector<rule::Value>& answers) {
+  survey_queue_nodes(
+      context, {"await-route", name}, now, [=, &context](const std::vector<rule::Value>& answers) {
         if (std::ranges::all_of(answers, &rule::Value::is_object))
           return show_queue(context, name, now, done);
         done(fail(Errc::timed_out,
@@ -116,27 +98,6 @@ void update_queue(Context& context, const std::string& name, const broker::Queue
 
 Result<void> delete_queue(Context& context, const std::string& name, Now now) {
   return queue_declarations(context).remove(name, now);
-}
-
-// ---------------------------------------------------------------- backlogs
-
-void peek_backlog(Context& context, BacklogOf kind, const std::string& name, std::string_view limit, Now now,
-                  const QueueDone& done) {
-  const std::int64_t count = limit.empty() ? 10 : parse_integer(limit).value_or(0);
-  if (count < 1 || count > 100)
-    return done(fail(Errc::invalid_argument, "limit: expected a count from 1 to 100"));
-  const BacklogAction action = kind == BacklogOf::session ? BacklogAction::peek_session : BacklogAction::peek;
-  ask_backlog(context, {action, name, static_cast<std::size_t>(count)}, now, done);
-}
-
-void purge_queue(Context& context, const std::string& name, Now now, const QueueDone& done) {
-  ask_backlog(context, {BacklogAction::purge, name}, now, done);
-}
-
-void requeue_dead_letters(Context& context, std::string name, Now now, const QueueDone& done) {
-  if (const auto queue = queue_declarations(context).find(name); queue && !queue->holds_dead_letters)
-    name += broker::dead_queue_suffix;
-  ask_backlog(context, {BacklogAction::requeue, name}, now, done);
 }
 
 void explain_queues(Context& context, const std::string& topic, mqtt::QoS qos, Now now,

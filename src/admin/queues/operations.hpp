@@ -1,5 +1,5 @@
 #pragma once
-// What the command line and the API do with queues and backlogs.
+// What the command line and the API do with queues.
 
 #include <functional>
 
@@ -22,14 +22,6 @@ void update_queue(Context& context, const std::string& name, const broker::Queue
                   const QueueDone& done);
 /// With its messages and dead letters.
 Result<void> delete_queue(Context& context, const std::string& name, Now now);
-
-enum class BacklogOf : std::uint8_t { queue, session };
-/// `limit` is as the operator wrote it; empty for the default.
-void peek_backlog(Context& context, BacklogOf kind, const std::string& name, std::string_view limit, Now now,
-                  const QueueDone& done);
-/// These two answer when the work has begun.
-void purge_queue(Context& context, const std::string& name, Now now, const QueueDone& done);
-void requeue_dead_letters(Context& context, std::string name, Now now, const QueueDone& done);
 
 /// One step for each queue that stores the topic.
 void explain_queues(Context& context, const std::string& topic, mqtt::QoS qos, Now now,

@@ -2,17 +2,12 @@
 
 #include <algorithm>
 
+#include "admin/queues/backlogs.hpp"
 #include "admin/queues/views.hpp"
-#include "base/quantity.hpp"
 #include "node/queues/queue_control.hpp"
 #include "rule/sql/json.hpp"
 
 namespace meshmq::admin {
-
-namespace {
-
-/// In the order of broker::BacklogRequest::Action.
-constexpr std::string_view backlog_actions[] = {"peek-session", "peek", "purge", "requeue", "await-route"};
 
 void survey_queue_nodes(Context& context, const std::vector<std::string>& words, Now now,
                         QueueSurveyDone done) {
@@ -34,15 +29,14 @@ void survey_queue_nodes(Context& context, const std::vector<std::string>& words,
   answer_queue_survey(context, words, now, take);
 }
 
-}  // namespace
-
-void survey_queue_stats(Context& context, Now now, QueueSurveyDone done) {
-  survey_queue_nodes(context, {"stats"}, now, std::move(done));
-}
-
-void survey_backlog(Context& context, const broker::BacklogRequest& request, Now now, QueueSurveyDone done) {
-  const std::string action(backlog_actions[static_cast<std::size_t>(request.action)]);
-  survey_queue_nodes(context, {action, request.name, std::to_string(request.limit)}, now, std::move(done));
+void ask_queue_worker(Context& context, node::QueueRequest request, Now now,
+                      const std::function<void(const rule::Value&)>& done) {
+  const auto reply = std::make_shared<broker::BacklogReply>();
+  const node::OperationId operation = context.await([&context, reply, done](const Result<void>& answered) {
+    if (!answered) return done(false);
+    done(reply->found ? backlog_view(*reply, context.name) : rule::Value::null());
+  });
+  context.control.queues().ask(operation, std::move(request), reply, now);
 }
 
 bool answer_queue_survey(Context& context, std::span<const std::string> words, Now now,
@@ -55,18 +49,8 @@ bool answer_queue_survey(Context& context, std::span<const std::string> words, N
     done(all);
     return true;
   }
-  if (words.size() != 3) return false;
-  const auto* action = std::ranges::find(backlog_actions, words[0]);
-  const std::int64_t limit = parse_integer(words[2]).value_or(-1);
-  if (action == std::end(backlog_actions) || limit < 0) return false;
-  const auto reply = std::make_shared<broker::BacklogReply>();
-  const node::OperationId operation = context.await([&context, reply, done](const Result<void>&) {
-    done(reply->found ? backlog_view(*reply, context.name) : rule::Value::null());
-  });
-  queues.ask(operation,
-             {static_cast<broker::BacklogRequest::Action>(action - backlog_actions), words[1],
-              static_cast<std::size_t>(limit)},
-             reply, now);
+  if (words.size() != 2 || words[0] != "await-route") return answer_backlog_survey(context, words, now, done);
+  ask_queue_worker(context, node::AwaitRoutes{words[1]}, now, done);
   return true;
 }
 

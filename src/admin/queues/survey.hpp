@@ -5,17 +5,19 @@
 #include <span>
 
 #include "admin/context/context.hpp"
-#include "broker/contract/backlog.hpp"
+#include "node/queues/messages.hpp"
 #include "rule/sql/value.hpp"
 
 namespace meshmq::admin {
 
-/// One value for each running node: null if it does not have the backlog, missing if it did not respond.
+/// One value for each running node: an object, null if it lacks the backlog, or else it did not respond.
 using QueueSurveyDone = std::function<void(const std::vector<rule::Value>&)>;
 
-/// Each node answers with the figures of its queues, by name.
-void survey_queue_stats(Context& context, Now now, QueueSurveyDone done);
-void survey_backlog(Context& context, const broker::BacklogRequest& request, Now now, QueueSurveyDone done);
+/// For the words, see docs/wire/queues-v1.md.
+void survey_queue_nodes(Context& context, const std::vector<std::string>& words, Now now,
+                        QueueSurveyDone done);
+void ask_queue_worker(Context& context, node::QueueRequest request, Now now,
+                      const std::function<void(const rule::Value&)>& done);
 
 /// This node's part. False: the words are no request.
 bool answer_queue_survey(Context& context, std::span<const std::string> words, Now now,

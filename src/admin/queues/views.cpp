@@ -9,7 +9,6 @@ namespace meshmq::admin {
 namespace {
 
 constexpr std::string_view queue_limits_prefix = "limits.";
-constexpr std::size_t peeked_payload_bytes_max = 16 * 1024;
 
 std::string queue_field_text(const rule::Member& member) {
   if (member.value.is_text()) return std::string(member.value.text());
@@ -65,17 +64,22 @@ rule::Value queue_stats_view(const broker::QueueStats& stats, std::string_view n
 rule::Value backlog_view(const broker::BacklogReply& reply, std::string_view node) {
   rule::Value messages = rule::Value::list();
   for (const broker::PeekedMessage& one : reply.messages) {
+    if (!one.message) {
+      if (auto record = rule::parse_json(one.record)) messages.push(*std::move(record));
+      continue;
+    }
     const mqtt::Message& message = *one.message;
-    messages.push(rule::Value::object(
-        {{"topic", message.topic()},
-         {"payload", sasl::to_base64(message.payload().substr(0, peeked_payload_bytes_max))},
-         {"payload_bytes", message.payload().size()},
-         {"from_clientid", message.publisher()},
-         {"publish_at", message.created_at()},
-         {"inflight", one.inflight},
-         {"deliveries", one.deliveries},
-         {"dead_reason", one.dead_reason}}));
+    messages.push(rule::Value::object({{"id", one.id},
+                                       {"topic", message.topic()},
+                                       {"payload", sasl::to_base64(message.payload())},
+                                       {"payload_bytes", one.payload_bytes},
+                                       {"from_clientid", message.publisher()},
+                                       {"publish_at", message.created_at()},
+                                       {"inflight", one.inflight},
+                                       {"deliveries", one.deliveries},
+                                       {"dead_reason", one.dead_reason}}));
   }
+  if (reply.searching) return rule::Value::object({{"searching", true}});
   return rule::Value::object({{"node", node}, {"count", reply.count}, {"messages", std::move(messages)}});
 }
 

@@ -116,15 +116,6 @@ std::optional<rule::Value> answer_locally(Context& context, std::span<const std:
     integration.restart(words[1], now);
   } else if (is("discard")) {
     answer.set("discarded", discard_here(integration, words[1], now));
-  } else if (is("dead-letters")) {
-    rule::Value letters = rule::Value::list();
-    for (const std::string& letter : integration.dead_letters(words[1])) {
-      if (auto parsed = rule::parse_json(letter)) letters.push(*std::move(parsed));
-    }
-    answer.set("letters", std::move(letters));
-  } else if (words.size() == 3 && (words[0] == "replay" || words[0] == "drop")) {
-    const auto order = words[0] == "replay" ? node::DeadLetterOrder::replay : node::DeadLetterOrder::drop;
-    answer.set("count", integration.order_dead_letters(words[1], order, words[2]));
   } else {
     return std::nullopt;
   }

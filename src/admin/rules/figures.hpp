@@ -30,8 +30,6 @@ using NodesAnswered = std::function<void(const NodeAnswers&)>;
 ///  - `figures <RuleId>...`: {node, rules: their counters in that order, sinks}
 ///  - `reset <RuleId>`, `restart <ResourceId>`: {node}
 ///  - `discard <ResourceId>`: {node, discarded}
-///  - `dead-letters <ResourceId>`: {node, letters}
-///  - `replay|drop <ResourceId> <RecordId or empty>`: {node, count}
 std::optional<rule::Value> answer_locally(Context& context, std::span<const std::string> words, Now now);
 /// The same on all running nodes, as the command `rules local ...`.
 void ask_all_nodes(Context& context, const std::vector<std::string>& words, Now now, NodesAnswered done);

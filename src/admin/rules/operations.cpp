@@ -69,16 +69,6 @@ Result<void> check_together(const rule::Catalog& stored, const rule::Definitions
   return {};
 }
 
-/// For a request that has found no dead letter.
-Result<void> check_has_no_letters(Context& context, const std::string& id, const NodeAnswers& result) {
-  if (!result.unanswered.empty())
-    return fail(Errc::unreachable,
-                fmt::format("the dead letters may be on {}, which did not answer or runs an older version",
-                            fmt::join(result.unanswered, ", ")));
-  if (!integration_of(context).catalog().resources.contains(id)) return no_such_definition("resource", id);
-  return {};
-}
-
 struct RuleCheck {
   std::function<void(const std::vector<std::string>&)> done;
   std::vector<std::string> warnings{};
@@ -243,36 +233,6 @@ void discard_backlog(Context& context, const std::string& id, Now now,
         fail(Errc::unreachable, fmt::format("no answer from {}; the other nodes have discarded their backlog",
                                             fmt::join(result.unanswered, ", "))));
   });
-}
-
-void list_dead_letters(Context& context, const std::string& id, Now now,
-                       std::function<void(const Result<rule::Value>&)> done) {
-  ask_all_nodes(context, {"dead-letters", id}, now,
-                [&context, id, done = std::move(done)](const NodeAnswers& result) {
-                  rule::Value letters = rule::Value::list();
-                  for (const rule::Value& answer : result.answers) {
-                    for (const rule::Value& letter : answer["letters"].items()) letters.push(letter);
-                  }
-                  if (letters.size() != 0) return done(letters);
-                  done(check_has_no_letters(context, id, result).map([&] { return letters; }));
-                });
-}
-
-void order_dead_letters(Context& context, const std::string& id, node::DeadLetterOrder order,
-                        const std::string& record, Now now,
-                        std::function<void(const Result<std::int64_t>&)> done) {
-  const bool replays = order == node::DeadLetterOrder::replay;
-  if (replays && !integration_of(context).catalog().resources.contains(id))
-    return done(no_such_definition("resource", id));
-  ask_all_nodes(
-      context, {replays ? "replay" : "drop", id, record}, now,
-      [&context, id, record, done = std::move(done)](const NodeAnswers& result) {
-        if (const std::int64_t count = sum_of(result.answers, "count"); count != 0) return done(count);
-        if (auto none = check_has_no_letters(context, id, result); !none)
-          return done(tl::unexpected(none.error()));
-        if (record.empty()) return done(0);
-        done(fail(Errc::not_found, fmt::format("{} is not among the listed dead letters of {}", record, id)));
-      });
 }
 
 void check_rule(Context& context, const std::string& id,

@@ -39,14 +39,6 @@ void delete_resource(Context& context, const std::string& id, bool force, Now no
 void discard_backlog(Context& context, const std::string& id, Now now,
                      std::function<void(const Result<std::int64_t>&)> done);
 
-/// The oldest ones.
-void list_dead_letters(Context& context, const std::string& id, Now now,
-                       std::function<void(const Result<rule::Value>&)> done);
-/// Of all dead letters, or of a listed one with the id `record`. Returns their number at the start.
-void order_dead_letters(Context& context, const std::string& id, node::DeadLetterOrder order,
-                        const std::string& record, Now now,
-                        std::function<void(const Result<std::int64_t>&)> done);
-
 /// The warnings about a stored rule, including what its databases say about its statements.
 void check_rule(Context& context, const std::string& id,
                 std::function<void(const std::vector<std::string>&)> done);

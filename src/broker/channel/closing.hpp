@@ -20,6 +20,11 @@ class Closing {
              std::string_view text = {}, std::string_view cause = {});
   /// For a violation of the protocol or of a limit: close(), which is logged even before CONNACK.
   void fail(Channel& channel, const Fatal& fatal, Now now);
+  /// For a consumer whose AckTimer has run out. [MQTT-4.4.0-1] Its messages cannot be sent again on the same
+  /// connection, nor their packet identifiers be freed.
+  void fail_hung(ConnId conn, const char* text, Now now) {
+    fail(*world_.channels.find(conn), {mqtt::ReasonCode::quota_exceeded, text, CloseReason::limit}, now);
+  }
   /// DISCONNECT from the client.
   Verdict handle(Channel& channel, const mqtt::Disconnect& packet, Now now);
   /// The socket was closed.

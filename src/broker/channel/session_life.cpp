@@ -162,8 +162,6 @@ void SessionLife::leave_queue(Session& session, Now now) {
   give_back(unsent);
   world_.journal.page_out(session);
   session.queue->set_sweep_at(now.mono);
-  if (!session.has_paged() || !session.shared) return;
-  for (const SharedRef& ref : *session.shared) world_.shared.stranded().note(ref.group->name->text());
 }
 
 void SessionLife::end(Session& session, SessionEnd how, Now now) {
@@ -251,8 +249,8 @@ void SessionLife::leave_groups(Session& session) {
 
 void SessionLife::update_groups(Session& session) {
   if (world_.consumers != nullptr) world_.consumers->groups_changed(session);
-  world_.groups.update_online(session, [this](std::string_view group, GroupWeight weight) {
-    world_.shared.stranded().watch(*world_.groups.find(group));
+  world_.groups.update_online(session, [&](std::string_view group, GroupWeight weight) {
+    world_.shared.stranded().watch(*world_.groups.find(group), session);
     world_.node.router.share(group, weight);
   });
 }

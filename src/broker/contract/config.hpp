@@ -80,6 +80,9 @@ struct Config {
   bool mountpoint_allow_empty = false;                       ///< zone.*.mountpoint_allow_empty
   std::vector<std::string> auth_order = {};                  ///< zone.*.auth_order
   std::vector<std::string> acl_order = {};                   ///< zone.*.acl_order
+  Duration shared_rebalance_after{2000};                     ///< broker.shared_rebalance_after
+  Duration shared_redeliver_after{30'000};                   ///< broker.shared_redeliver_after
+  Duration shared_ack_timeout{0};                            ///< broker.shared_ack_timeout
   Duration auth_stale_max = std::chrono::minutes(10);        ///< node: auth.stale_max
   std::size_t acl_cache_max = 32;                            ///< node: acl_cache_max_size
   RateLimits limits = {};                                    ///< zone.*.rate_limit.*, zone.*.quota.*

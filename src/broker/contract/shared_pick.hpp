@@ -24,6 +24,10 @@ enum class SharedStrategy : std::uint8_t {
   local,  ///< a random member on this node, if there is any
 };
 
+constexpr bool is_hashed(SharedStrategy strategy) {
+  return strategy == SharedStrategy::hash_clientid || strategy == SharedStrategy::hash_topic;
+}
+
 /// The choice of one member of one group, made in two steps: the first to have the message picks the
 /// destination, and the destination picks the member. `number` makes both decide consistently: it is the
 /// index among the online members or, when sticky, identifies the pair of publisher and group.

@@ -9,9 +9,8 @@ namespace meshmq::broker {
 namespace {
 
 bool keeps_order(const Config& config, const mqtt::Message& message) {
-  const bool hashes = config.shared_strategy == SharedStrategy::hash_clientid ||
-                      config.shared_strategy == SharedStrategy::hash_topic;
-  return hashes && !config.shared_dispatch_ack && message.qos() != mqtt::QoS::at_most_once;
+  return is_hashed(config.shared_strategy) && !config.shared_dispatch_ack &&
+         message.qos() != mqtt::QoS::at_most_once;
 }
 
 }  // namespace
@@ -51,7 +50,6 @@ bool SharedDispatch::deliver_one(const mqtt::MessagePtr& message, const SharedPi
   // No member in the cluster has room: a connected member is preferred to an offline one, whose queue may
   // evict for it.
   if (online != 0) return give(*group, group->members[start], message, now);
-  stranded_.note(pick.group);
   const std::uint32_t start_away = pick.number % away;
   delivery_.set_requeuing(pick.requeued);
   const bool taken = try_members(*group, away, start_away, message, now) ||
@@ -98,7 +96,7 @@ bool SharedDispatch::give(SharedGroup& group, const GroupMember& member, const m
   }
   const Delivery::Grant grant{delivery_.qos_for(*member.session, message->qos(), options.qos()),
                               options.retain_as_published && message->retain(), group.name.get()};
-  if (!group.watched) stranded_.watch(group);
+  if (!group.watched || !member.session->online) stranded_.watch(group, *member.session);
   return delivery_.deliver(*member.session, message, grant, SubscriptionIds(options.subscription_id), frames_,
                            now);
 }

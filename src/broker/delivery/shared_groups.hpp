@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/hash.hpp"
+#include "broker/contract/ack_timer.hpp"
 #include "broker/contract/group_name.hpp"
 #include "broker/contract/shared_pick.hpp"
 #include "broker/delivery/subscription_table.hpp"
@@ -24,6 +25,7 @@ struct GroupMember {
   SubscriptionOptions options;
   std::uint32_t position;  ///< in Session::shared
   std::uint32_t id;        ///< unique within the group while it lives
+  AckTimer ack_timer{};    ///< see StrandedMessages
 };
 
 /// One group with its members on this worker. Invariant: members [0, online) are connected, the others are

@@ -10,43 +10,58 @@ namespace meshmq::broker {
 
 namespace {
 
-/// What one portion still has room for.
-struct PortionRoom {
-  std::size_t messages = StrandedMessages::portion_messages;
-  std::size_t bytes = StrandedMessages::portion_bytes;
+// For each call of take_offers().
+constexpr std::size_t group_offers_max = 64;
+constexpr std::size_t inspected_members_max = 4096;
+/// A member whose window has been full for this long is not idle, even if its queue is empty.
+constexpr Duration full_window_wait = std::chrono::seconds(2);
 
-  bool is_left() const { return messages != 0 && bytes != 0; }
-  void use(const Outgoing& outgoing) {
-    --messages;
-    bytes -= std::min(bytes, outgoing.message->footprint());
-  }
-};
+bool is_left(const PageSize& room) {
+  return room.messages != 0 && room.bytes != 0;
+}
 
-std::vector<Outgoing> take_portion(MessageQueue& queue, std::string_view group, PortionRoom& room) {
+void use_room(PageSize& room, const Outgoing& outgoing) {
+  --room.messages;
+  room.bytes -= std::min(room.bytes, outgoing.message->footprint());
+}
+
+bool came_through(std::string_view group, const Outgoing& outgoing, mqtt::QoS qos_max) {
+  return outgoing.group && outgoing.qos != mqtt::QoS::at_most_once && outgoing.qos <= qos_max &&
+         outgoing.group->text() == group;
+}
+
+std::vector<Outgoing> take_portion(MessageQueue& queue, std::string_view group, mqtt::QoS qos_max,
+                                   PageSize& room) {
   const auto is_meant = [&](const Outgoing& outgoing) {
-    return room.is_left() && outgoing.group && outgoing.qos != mqtt::QoS::at_most_once &&
-           outgoing.group->text() == group;
+    return is_left(room) && came_through(group, outgoing, qos_max);
   };
   // Most queues hold nothing else, and need not be walked to their end.
   std::vector<Outgoing> taken;
-  while (queue.peek() != nullptr && is_meant(*queue.peek())) room.use(taken.emplace_back(queue.pop()));
+  while (queue.peek() != nullptr && is_meant(*queue.peek())) use_room(room, taken.emplace_back(queue.pop()));
   if (!taken.empty()) return taken;
   std::vector<const mqtt::Message*> chosen;
   queue.for_each([&](const Outgoing& outgoing) {
     if (!is_meant(outgoing)) return;
-    room.use(outgoing);
+    use_room(room, outgoing);
     chosen.push_back(outgoing.message.get());
   });
+  if (chosen.empty()) return taken;
   std::ranges::sort(chosen);
   return queue.take_if([&](const Outgoing& outgoing) {
-    return outgoing.group && outgoing.group->text() == group &&
+    return came_through(group, outgoing, qos_max) &&
            std::ranges::binary_search(chosen, outgoing.message.get());
   });
 }
 
-/// [MQTT-4.8.2-5] A QoS 2 message stays with its member.
-bool is_qos1_of(const Outgoing& outgoing, std::string_view group) {
-  return outgoing.qos == mqtt::QoS::at_least_once && outgoing.group && outgoing.group->text() == group;
+/// Polled, so that acknowledgements cost nothing. A new connection restarts the timer.
+void update_ack_timer(GroupMember& member, std::string_view group, Now now) {
+  const Session& session = *member.session;
+  const InflightEntry* oldest = session.inflight.oldest_if([&](const InflightEntry& entry) {
+    return came_through(group, entry.outgoing, mqtt::QoS::at_least_once);
+  });
+  if (oldest == nullptr) return member.ack_timer.observe(std::nullopt, now.mono);
+  member.ack_timer.observe(hash_mix(static_cast<std::uint64_t>(session.connected_at), oldest->order),
+                           now.mono);
 }
 
 /// The other strategies promise a certain member or node.
@@ -57,125 +72,155 @@ bool balances_load(SharedStrategy strategy) {
 
 }  // namespace
 
-void StrandedMessages::note(std::string_view group) {
-  if (!topic::is_exclusive(group) && !offered_.contains(group)) offered_.emplace(group, false);
+// ---------------------------------------------------------------- members
+
+bool StrandedMessages::is_slow(Session& member) const {
+  const Duration limit = config_.shared_rebalance_after;
+  if (!member.online || !member.has_waiting() || limit == Duration(0)) return false;
+  const Outgoing* next = balances_load(config_.shared_strategy) ? member.queue->peek() : nullptr;
+  return next != nullptr &&
+         Duration(now_.wall - std::max(next->message->created_at(), member.connected_at)) >= limit;
 }
 
-void StrandedMessages::watch(SharedGroup& group) {
-  if (!std::exchange(group.watched, true) && !topic::is_exclusive(group.name->text()))
-    watched_.push_back(group.name);
+bool StrandedMessages::is_dead(const Session& member) const {
+  const Duration limit = config_.shared_redeliver_after;
+  return !member.online && limit != Duration(0) && now_.mono - member.detached_at >= limit;
 }
 
-std::optional<Duration> StrandedMessages::time_left(Session& member, std::string_view group, Now now) const {
-  if (member.moving == Moving::arriving) return Duration::max();
-  if (!member.online) {
-    const auto is_meant = [&](const InflightEntry* entry) { return is_qos1_of(entry->outgoing, group); };
-    if (std::ranges::none_of(member.inflight.in_order(), is_meant)) return std::nullopt;
-    return member.detached_at + reconnect_wait - now.mono;
+bool StrandedMessages::is_hung(const GroupMember& member) const {
+  return member.session->online && member.ack_timer.has_reached(config_.shared_ack_timeout, now_.mono);
+}
+
+StrandedMessages::Holding StrandedMessages::holding_of(const GroupMember& member, const Watch& watch) const {
+  Session& session = *member.session;
+  // An arriving session is usually about to be resumed by its client.
+  if (session.moving == Moving::arriving) return Holding::messages;
+  const bool has_queued = session.has_waiting() && (session.online || watch.offline_queues);
+  const bool has_sent = member.ack_timer.is_running();
+  if (has_queued && (!session.online || is_slow(session))) return Holding::stranded;
+  if (has_sent && (is_dead(session) || is_hung(member))) return Holding::stranded;
+  return has_queued || has_sent ? Holding::messages : Holding::nothing;
+}
+
+// ---------------------------------------------------------------- offers
+
+void StrandedMessages::watch(SharedGroup& group, const Session& member) {
+  const std::string_view name = group.name->text();
+  group.watched = true;
+  if (topic::is_exclusive(name)) return;
+  auto it = watched_.find(name);
+  if (it == watched_.end()) it = watched_.emplace(name, Watch{}).first;
+  if (!member.online) it->second.offline_queues = true;
+}
+
+StrandedMessages::Holding StrandedMessages::inspect(SharedGroup& group, const Watch& watch) {
+  const Duration timeout = config_.shared_ack_timeout;
+  Holding most = Holding::nothing;
+  for (GroupMember& member : group.members) {
+    update_ack_timer(member, group.name->text(), now_);
+    most = std::max(most, holding_of(member, watch));
+    if (member.session->online &&
+        member.ack_timer.has_reached(timeout == Duration(0) ? stalled_after : timeout, now_.mono))
+      stalled_.emplace(group.name->text(), member.session->client_id.view());
   }
-  if (!member.has_waiting() || !balances_load(config_.shared_strategy)) return std::nullopt;
-  const Outgoing* next = member.queue->peek();
-  if (next == nullptr || !is_qos1_of(*next, group)) return Duration::max();
-  return slow_after - Duration(now.wall - std::max(next->message->created_at(), member.connected_at));
+  group.watched = most != Holding::nothing;
+  return most;
 }
 
-void StrandedMessages::tick(Now now) {
-  now_ = now.mono;
-  for (std::size_t left = std::min(watched_.size(), offers_max); left > 0; --left) {
-    const GroupNamePtr name = std::move(watched_.front());
-    watched_.pop_front();
-    SharedGroup* group = groups_.find(name->text());
-    if (group == nullptr || group->name.get() != name.get()) continue;
-    group->watched = false;
-    for (const GroupMember& member : group->members) {
-      const std::optional<Duration> time = time_left(*member.session, name->text(), now);
-      if (time) watch(*group);
-      if (!time || *time > Duration(0)) continue;
-      note(name->text());
-      overdue_.emplace(name->text());
-      break;
-    }
-  }
-}
-
-std::vector<std::string> StrandedMessages::take_offers() {
+std::vector<std::string> StrandedMessages::take_offers(bool may_offer) {
   std::vector<std::string> offers;
-  auto it = offered_.upper_bound(last_offer_);
-  for (std::size_t left = std::min(offered_.size(), offers_max); left > 0; --left) {
-    if (it == offered_.end()) it = offered_.begin();
-    last_offer_ = it->first;
-    const SharedGroup* group = groups_.find(it->first);
-    const bool is_overdue = overdue_.erase(it->first) != 0;
-    if (group == nullptr || (group->online == group->members.size() && !is_overdue)) {
-      it = offered_.erase(it);
-      continue;
-    }
-    it->second = true;
-    offers.push_back(it++->first);
+  auto it = watched_.upper_bound(last_inspected_);
+  for (std::size_t left = watched_.size(), inspected = 0;
+       left > 0 && offers.size() < group_offers_max && inspected < inspected_members_max; --left) {
+    if (it == watched_.end()) it = watched_.begin();
+    last_inspected_ = it->first;
+    stalled_.erase(it->first);
+    SharedGroup* group = groups_.find(it->first);
+    const Holding holding = group == nullptr ? Holding::nothing : inspect(*group, it->second);
+    inspected += group == nullptr ? 1 : group->members.size();
+    it->second.offered = may_offer && holding == Holding::stranded;
+    if (it->second.offered) offers.push_back(it->first);
+    it = holding == Holding::nothing ? watched_.erase(it) : std::next(it);
   }
   return offers;
 }
 
 bool StrandedMessages::wants(std::string_view name) {
   const SharedGroup* group = groups_.find(name);
-  // A hung member has an empty queue too, once it has been relieved.
   const auto is_idle = [this](const GroupMember& member) {
     const Inflight& sent = member.session->inflight;
-    return !member.session->has_waiting() && (!sent.full() || now_ < sent.oldest_sent_at(now_) + slow_after);
+    const bool is_blocked = sent.full() && sent.oldest_sent_at(now_.mono) + full_window_wait <= now_.mono;
+    return !member.session->has_waiting() && !is_blocked && !is_hung(member);
   };
   return group != nullptr && std::ranges::any_of(std::span(group->members).first(group->online), is_idle);
 }
 
-void StrandedMessages::pass_on(Session& member, const Outgoing& outgoing, Now now) {
-  journal_.give_back(member, outgoing, now);
-  router_.redispatch(outgoing.message, outgoing.group->text());
-}
-
-void StrandedMessages::give_back_overdue(const SharedGroup& group, Now now) {
-  const std::string_view name = group.name->text();
-  PortionRoom room;
-  for (const GroupMember& member : group.members) {
-    Session& session = *member.session;
-    const auto is_overdue = [&] {
-      return room.is_left() && time_left(session, name, now).value_or(Duration::max()) <= Duration(0);
-    };
-    while (session.online && is_overdue()) {
-      room.use(*session.queue->peek());
-      pass_on(session, session.queue->pop(), now);
-      if (session.has_paged()) journal_.read_ahead(session);
-    }
-    if (session.online || !is_overdue()) continue;
-    for (InflightEntry* entry : session.inflight.in_order()) {
-      if (!room.is_left() || !is_qos1_of(entry->outgoing, name)) continue;
-      room.use(entry->outgoing);
-      pass_on(session, entry->outgoing, now);
-      session.inflight.remove(*entry);
-    }
-  }
-}
+// ---------------------------------------------------------------- redispatching
 
 void StrandedMessages::give_back(std::string_view name, Now now) {
-  const auto noted = offered_.find(name);
+  now_ = now;
+  const auto it = watched_.find(name);
   const SharedGroup* group = groups_.find(name);
-  if (noted == offered_.end() || group == nullptr || !std::exchange(noted->second, false)) return;
-  give_back_overdue(*group, now);
-  PortionRoom room;
-  bool more_may_wait = false;
-  for (const GroupMember& member : std::span(group->members).subspan(group->online)) {
-    Session& session = *member.session;
-    // An arriving session is usually about to be resumed by its client.
-    if (session.moving == Moving::arriving) more_may_wait = true;
-    if (session.moving == Moving::arriving || !session.has_waiting() || !room.is_left()) continue;
-    for (const Outgoing& outgoing : take_portion(*session.queue, name, room)) {
-      pass_on(session, outgoing, now);
-      more_may_wait = true;
-    }
-    if (room.is_left() && journal_.read_for_group(session, name, {room.messages, room.bytes})) {
-      more_may_wait = true;
-      room = {0, 0};
+  if (it == watched_.end() || group == nullptr || !std::exchange(it->second.offered, false)) return;
+  wanted_.emplace(name);
+  PageSize room = portion;
+  bool offline_queues = false;
+  // Offline members come first, because a slow one can fill every portion.
+  for (auto member = group->members.rbegin(); member != group->members.rend(); ++member) {
+    Session& session = *member->session;
+    if (session.moving == Moving::arriving) offline_queues = true;
+    if (holding_of(*member, it->second) != Holding::stranded) continue;
+    if (is_dead(session)) pass_on_sent(session, name, room);
+    if (is_slow(session)) pass_on_queued(session, name, room);
+    if (!session.online && pass_on_queued(session, name, room)) offline_queues = true;
+  }
+  it->second.offline_queues = offline_queues;
+}
+
+std::vector<ConnId> StrandedMessages::tick(Now now) {
+  now_ = now;
+  std::vector<ConnId> hung;
+  for (const std::string& name : std::exchange(wanted_, {})) {
+    SharedGroup* group = groups_.find(name);
+    if (group == nullptr) continue;
+    for (GroupMember& member : group->members) {
+      update_ack_timer(member, name, now);
+      if (!is_hung(member)) continue;
+      PageSize room{SIZE_MAX, SIZE_MAX};
+      pass_on_sent(*member.session, name, room);
+      if (std::ranges::count(hung, member.session->conn) == 0) hung.push_back(member.session->conn);
     }
   }
-  if (!more_may_wait && !overdue_.contains(name)) offered_.erase(noted);
+  return hung;
+}
+
+bool StrandedMessages::pass_on_queued(Session& member, std::string_view group, PageSize& room) {
+  if (!member.has_waiting() || !is_left(room)) return member.has_waiting();
+  // A crash can duplicate a message in transit, so QoS 2 stays with a member that can still receive it.
+  const mqtt::QoS qos_max = member.online ? mqtt::QoS::at_least_once : mqtt::QoS::exactly_once;
+  const std::vector<Outgoing> taken = take_portion(*member.queue, group, qos_max, room);
+  for (const Outgoing& outgoing : taken) pass_on(member, outgoing);
+  if (member.online) {
+    if (member.has_paged()) journal_.read_ahead(member);
+  } else if (is_left(room) && journal_.read_for_group(member, group, room)) {
+    room = {};
+  }
+  return !taken.empty() || !is_left(room);
+}
+
+/// [MQTT-4.8.2-5] A QoS 2 message stays with its member.
+void StrandedMessages::pass_on_sent(Session& member, std::string_view group, PageSize& room) {
+  for (InflightEntry* entry : member.inflight.in_order()) {
+    if (!is_left(room) || !came_through(group, entry->outgoing, mqtt::QoS::at_least_once)) continue;
+    use_room(room, entry->outgoing);
+    pass_on(member, entry->outgoing);
+    member.inflight.remove(*entry);
+  }
+}
+
+void StrandedMessages::pass_on(Session& member, const Outgoing& outgoing) {
+  journal_.give_back(member, outgoing, now_);
+  router_.redispatch(outgoing.message, outgoing.group->text());
 }
 
 }  // namespace meshmq::broker

@@ -61,6 +61,64 @@ TEST_F(OverdueMessages, Qos2InFlightStaysWithItsMember) {
   EXPECT_EQ(released_after(40), 0);
 }
 
+TEST_F(OverdueMessages, AnotherSubscriptionAtTheFrontHoldsNothingBack) {
+  member("slow").subscribes("own", 1);
+  h->connect("p").publishes("own", "1", 1).publishes("own", "2", 1);
+  give_first_member(3);
+  EXPECT_EQ(released_after(2), 3);
+}
+
+TEST_F(OverdueMessages, WithoutTimeoutsAMemberKeepsItsMessages) {
+  crash({.shared_rebalance_after = {}, .shared_redeliver_after = {}});
+  TestClient& client = member("slow");
+  give_first_member(5);
+  EXPECT_EQ(released_after(40), 0);
+  client.vanishes();
+  EXPECT_EQ(released_after(90), 0);
+  EXPECT_NE(waits_for("slow"), "");
+}
+
+TEST_F(OverdueMessages, ByDefaultAHungMemberIsOnlyReportedDespiteRetransmissions) {
+  crash({.retry_interval = std::chrono::seconds(5)});
+  TestClient& client = h->connect("hung", mqtt::Version::v3_1_1).subscribes(group, 1);
+  give_first_member(1);
+  const auto& stalled = h->broker.shared().stranded().stalled();
+  for (int second = 0; second < 40; ++second) {
+    EXPECT_EQ(released_after(1), 0);
+    EXPECT_EQ(stalled.size(), second < 30 ? 0U : 1U);
+  }
+  EXPECT_FALSE(client.closed());
+  client.acks(mqtt::PacketType::puback, 1);
+  released_after(1);
+  EXPECT_TRUE(stalled.empty());
+}
+
+TEST_F(OverdueMessages, AHungMemberLosesItsWindowOnceAnotherIsIdle) {
+  crash({.shared_ack_timeout = std::chrono::seconds(5)});
+  TestClient& client = h->connect(durable("hung")).subscribes(group, 1);
+  give_first_member(2);
+  released_after(0);
+  h->advance(std::chrono::seconds(9));
+  EXPECT_FALSE(h->broker.shared().stranded().wants(group));
+  released_after(1);
+  EXPECT_FALSE(client.closed());
+  h->advance(std::chrono::seconds(1));
+  EXPECT_TRUE(client.closed());
+  EXPECT_TRUE(h->router.take().starts_with("redispatch  $share/g/t\nredispatch  $share/g/t\n"));
+  EXPECT_EQ(waits_for("hung"), "");
+}
+
+TEST_F(OverdueMessages, EachMessageOfTheWindowGetsTheWholeTimeout) {
+  crash({.shared_ack_timeout = std::chrono::seconds(5)});
+  TestClient& client = h->connect("steady").subscribes(group, 1);
+  give_first_member(9);
+  for (mqtt::PacketId id = 1; id <= 9; ++id) {
+    for (int second = 0; second < 4; ++second) released_after(1);
+    ASSERT_FALSE(client.closed());
+    client.acks(mqtt::PacketType::puback, id);
+  }
+}
+
 TEST_F(OverdueMessages, AHashStrategyNeitherSkipsNorRelievesAFullMember) {
   Config config;
   config.shared_strategy = SharedStrategy::hash_clientid;

@@ -160,6 +160,12 @@ bool SessionJournal::read_for_group(Session& session, std::string_view group, Pa
   return true;
 }
 
+void SessionJournal::read_rows(const Session& session, std::vector<RowNumber> rows, RowsRead done) {
+  request(session.journal->number, {}, PagePurpose::inspect, std::move(rows));
+  wanted_pages_.back().ticket = ++last_ticket_;
+  inspections_[last_ticket_] = std::move(done);
+}
+
 // ---------------------------------------------------------------- streaming
 
 void SessionJournal::begin_stream(Session& session) {
@@ -199,6 +205,11 @@ SessionJournal::PageResult SessionJournal::page_in(const QueuePage& page, Now no
   for (std::size_t i = 0; i < page.rows.size(); ++i)
     messages.push_back(stored_message(page.values[i], page.session, page.rows[i]));
   if (page.purpose == PagePurpose::salvage) return {nullptr, finish_salvage(messages)};
+  if (page.purpose == PagePurpose::inspect) {
+    due_.emplace_back(
+        std::bind_front(std::move(inspections_.extract(page.ticket).mapped()), std::move(messages)));
+    return {};
+  }
   Session* session = find(page.session);
   if (session == nullptr) return {};
   JournalState& state = *session->journal;

@@ -72,6 +72,7 @@ enum class PagePurpose : std::uint8_t {
   stream,      ///< they are copied to another node
   redispatch,  ///< they go to other members of their shared group
   salvage,     ///< the same, from a session that has ended
+  inspect,     ///< see SessionJournal::read_rows()
 };
 
 /// A request for paged-out messages, and its answer.
@@ -82,6 +83,7 @@ struct QueuePage {
   std::vector<RowNumber> rows{};
   /// One for each row. The empty ones are read from the disk, and stay empty if it has no such row.
   std::vector<std::string> values{};
+  std::uint64_t ticket = 0;  ///< for PagePurpose::inspect
 };
 
 struct LongQueues {

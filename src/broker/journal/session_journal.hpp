@@ -116,6 +116,10 @@ class SessionJournal {
   void unpin(Session& session);
   /// Requests paged-out messages of a shared group for its other members. False: there are none.
   bool read_for_group(Session& session, std::string_view group, PageSize size);
+  /// Gets one element for each row; that of an erased row has no message. Called like a Waiter.
+  using RowsRead = std::function<void(const std::vector<StoredMessage>&, Now)>;
+  /// Reads paged-out messages, and leaves the queue as it is.
+  void read_rows(const Session& session, std::vector<RowNumber> rows, RowsRead done);
   /// Pages out the whole queue, so that read_stream() can read it in the order of its rows.
   void begin_stream(Session& session);
   void read_stream(Session& session);
@@ -256,6 +260,8 @@ class SessionJournal {
 
   std::deque<GivenBack> given_back_;
   std::vector<QueuePage> wanted_pages_;
+  std::unordered_map<std::uint64_t, RowsRead> inspections_;  ///< by QueuePage::ticket
+  std::uint64_t last_ticket_ = 0;
   std::deque<Abandoned> abandoned_;
   std::vector<MessageRow> salvaging_;  ///< being read
 

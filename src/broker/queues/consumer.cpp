@@ -42,8 +42,8 @@ bool QueueConsumer::acknowledge(const mqtt::Ack& packet, Now now) {
   if (mqtt::is_error(packet.reason))
     outcome = queue_name_in(group_).empty() ? LeaseOutcome::discarded : LeaseOutcome::rejected;
   if (it->consumer == id_) send(LeaseSignal::Kind::settle, it->number, outcome);
-  if (it == sent_.begin()) sent_since_ = now.mono;
   sent_.erase(it);
+  ack_timer_.observe(sent_.empty() ? std::nullopt : std::optional(sent_.front().packet_id), now.mono);
   if (credit_ == 0 && sent_.empty()) detach();
   return true;
 }
@@ -65,13 +65,13 @@ void QueueConsumer::pump(Now now) {
            packet_id ? LeaseOutcome::acknowledged : LeaseOutcome::undeliverable);
       continue;
     }
-    if (sent_.empty()) sent_since_ = now.mono;
+    if (sent_.empty()) ack_timer_.observe(packet_id, now.mono);
     sent_.push_back({*packet_id, id_, lease.number});
   }
 }
 
 bool QueueConsumer::has_timed_out(Now now) const {
-  return !sent_.empty() && ack_timeout_ != Duration(0) && sent_since_ + ack_timeout_ <= now.mono;
+  return ack_timer_.has_reached(ack_timeout_, now.mono);
 }
 
 // ---------------------------------------------------------------- the queue

@@ -4,6 +4,7 @@
 #include <deque>
 #include <unordered_map>
 
+#include "broker/contract/ack_timer.hpp"
 #include "broker/contract/queue_catalog.hpp"
 #include "broker/delivery/subscription_table.hpp"
 #include "broker/queues/lease_outbox.hpp"
@@ -84,7 +85,7 @@ class QueueConsumer {
   std::deque<LeaseSignal> unsent_;
   TimePoint unsent_since_{};  ///< since when the first of them is the first
   std::deque<Sent> sent_;
-  TimePoint sent_since_{};  ///< likewise
+  AckTimer ack_timer_;
 };
 
 }  // namespace meshmq::broker

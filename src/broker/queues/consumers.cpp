@@ -135,13 +135,9 @@ void QueueConsumers::tick(Now now) {
       hung.push_back(conn);
   }
   std::erase_if(clients_, [](const auto& client) { return client.second.empty(); });
-  // [MQTT-4.4.0-1] A message cannot be sent again on the same connection, nor its packet identifier be freed.
   for (const ConnId conn : hung) {
     close(conn, LeaseOutcome::timeout);
-    closing_.fail(
-        *world_.channels.find(conn),
-        {mqtt::ReasonCode::quota_exceeded, "no PUBACK within the queue's ack_timeout", CloseReason::limit},
-        now);
+    closing_.fail_hung(conn, "no PUBACK within the queue's ack_timeout", now);
   }
 }
 

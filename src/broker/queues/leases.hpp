@@ -53,6 +53,7 @@ class Leases {
   void end_delays(TimePoint now);
 
   std::optional<LeaseNumber> first_waiting() const;
+  bool is_waiting(LeaseNumber number) const { return waiting_.contains(number); }
   /// The message must be waiting.
   void withdraw(LeaseNumber number);
   /// The message must be withdrawn.

@@ -1,5 +1,7 @@
 #include "broker/queues/queue_lane.hpp"
 
+#include <fmt/format.h>
+
 #include "base/bytes.hpp"
 #include "broker/channel/world.hpp"
 #include "broker/contract/lane_name.hpp"
@@ -22,7 +24,32 @@ LoadedMessage as_published(const mqtt::MessagePtr& stored, mqtt::PacketId slot) 
   return {mqtt::Message::make(parts), slot, std::string(reason)};
 }
 
+std::string queued_message_id(const mqtt::Message& stored) {
+  return fmt::format("{:016X}", stored.id());
+}
+
+PeekedMessage show_queued_message(const mqtt::MessagePtr& stored) {
+  constexpr std::size_t payload_bytes_max = 16 * 1024;
+  const LoadedMessage published = as_published(stored, 0);
+  mqtt::MessageParts parts = published.message->parts();
+  parts.payload = parts.payload.substr(0, payload_bytes_max);
+  return {mqtt::Message::make(parts), published.message->payload().size(), published.dead_reason};
+}
+
 }  // namespace
+
+Backlog backlog_of_queue(const DeclaredQueue& queue) {
+  Backlog backlog{queue.lane, false, queued_message_id, show_queued_message};
+  if (!queue.holds_dead_letters) return backlog;
+  backlog.requeued = [lane = queue.partner_lane](const mqtt::MessagePtr& letter, std::uint64_t id, Now now) {
+    return addressed_to_lane(lane, *as_published(letter, 0).message, {}, id, now);
+  };
+  return backlog;
+}
+
+Backlog backlog_of_client(const std::string& client_id) {
+  return {client_id, true, queued_message_id, show_queued_message};
+}
 
 mqtt::MessagePtr addressed_to_lane(std::string_view lane, const mqtt::Message& message,
                                    std::string_view dead_reason, std::uint64_t id, Now now) {
@@ -90,15 +117,6 @@ bool QueueLane::evict() {
   if (!is_readable()) return false;
   world_.journal.discard(session_, session_.queue->evict(), true);
   return true;
-}
-
-void QueueLane::peek(std::size_t count, std::vector<LoadedMessage>& out) const {
-  if (!session_.queue) return;
-  if (is_readable() && session_.has_paged()) world_.journal.read_ahead(session_);
-  const std::size_t end = out.size() + count;
-  session_.queue->for_each([&](const Outgoing& outgoing) {
-    if (out.size() < end) out.push_back(as_published(outgoing.message, 0));
-  });
 }
 
 std::uint64_t QueueLane::take_dropped() {

@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "broker/contract/backlog.hpp"
 #include "broker/queues/leases.hpp"
 
 namespace meshmq::broker {
@@ -29,8 +30,6 @@ class QueueLane {
   bool has_qos0() const;
   /// Drops the oldest QoS 0 message or, if there is none, the oldest one. False if it cannot.
   bool evict();
-  /// Appends up to `count` of those in memory.
-  void peek(std::size_t count, std::vector<LoadedMessage>& out) const;
   /// The number of messages that the session itself has dropped since the last call, such as expired ones.
   std::uint64_t take_dropped();
 
@@ -44,5 +43,8 @@ class QueueLane {
 /// A message for one lane only: a dead letter or, without a reason, one that is requeued. It does not expire.
 mqtt::MessagePtr addressed_to_lane(std::string_view lane, const mqtt::Message& message,
                                    std::string_view dead_reason, std::uint64_t id, Now now);
+
+Backlog backlog_of_queue(const DeclaredQueue& queue);
+Backlog backlog_of_client(const std::string& client_id);
 
 }  // namespace meshmq::broker

@@ -102,32 +102,10 @@ std::map<std::string, QueueStats> Queues::stats() {
   return all;
 }
 
-BacklogReply Queues::answer(const BacklogRequest& request) {
-  using enum BacklogRequest::Action;
-  if (request.action == peek_session) return session_backlog(request);
-  const DeclaredQueue* declared = world_.queues ? world_.queues->find(request.name) : nullptr;
-  if (declared == nullptr) return {};
-  if (request.action == await_route) {
-    Router& router = world_.node.router;
-    return {router.has_route(declared->lane) && router.has_route(declared->partner_lane)};
-  }
-  ServedQueue* queue = served(declared->lane);
-  if (queue == nullptr) return {};
-  if (request.action == peek) return {true, queue->stats().messages, queue->peek(request.limit)};
-  return {true, queue->clear(request.action == requeue)};
-}
-
-BacklogReply Queues::session_backlog(const BacklogRequest& request) {
-  Session* session = world_.sessions.find(request.name);
-  if (session == nullptr || session->kind != SessionKind::client) return {};
-  const QueueLane backlog(world_, *session);
-  std::vector<LoadedMessage> front = backlog.loaded();
-  const std::size_t inflight = front.size();
-  backlog.peek(request.limit, front);
-  BacklogReply reply{true, inflight + backlog.size()};
-  for (std::size_t i = 0; i < std::min(front.size(), request.limit); ++i)
-    reply.messages.push_back({front[i].message, i < inflight, i < inflight ? 1U : 0U});
-  return reply;
+bool Queues::is_routed(std::string_view name) {
+  const DeclaredQueue* queue = world_.queues ? world_.queues->find(name) : nullptr;
+  Router& router = world_.node.router;
+  return queue != nullptr && router.has_route(queue->lane) && router.has_route(queue->partner_lane);
 }
 
 }  // namespace meshmq::broker

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/queues/backlogs.hpp"
 #include "broker/queues/consumers.hpp"
 #include "broker/queues/served_queue.hpp"
 
@@ -31,7 +32,10 @@ class Queues {
 
   /// By lane, for all queue lanes on this worker, declared or not.
   std::map<std::string, QueueStats> stats();
-  BacklogReply answer(const BacklogRequest& request);
+  /// Whether this node routes messages to the queue and to its dead letters.
+  bool is_routed(std::string_view name);
+  /// Also serves sinks and clients, with or without a declared queue.
+  Backlogs& backlogs() { return backlogs_; }
 
  private:
   /// nullptr unless the lane is here and its queue is declared.
@@ -40,7 +44,6 @@ class Queues {
   void for_each_lane(Visit&& visit);
   void handle(LeaseBatch& batch, Now now);
   void flush(Now now);
-  BacklogReply session_backlog(const BacklogRequest& request);
 
   World& world_;
   Publishing& publishing_;
@@ -50,6 +53,7 @@ class Queues {
   std::vector<LeaseBatch> inbox_;
   std::map<std::string, ServedQueue> served_;  ///< by lane
   bool serving_ = false;
+  Backlogs backlogs_{world_, publishing_, [this](const std::string& lane) { return served(lane); }};
 };
 
 }  // namespace meshmq::broker

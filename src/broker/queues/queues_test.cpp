@@ -10,8 +10,16 @@ namespace {
 
 class DeclaredQueues : public Journal {
  protected:
-  using Action = BacklogRequest::Action;
+  using Action = BacklogAction;
 
+  BacklogReply ask(Action action, const std::string& name) {
+    const DeclaredQueue* queue = catalog->find(name);
+    BacklogReply reply;
+    h->broker.queues().backlogs().ask(
+        {action, queue ? backlog_of_queue(*queue) : backlog_of_client(name), 100},
+        [&](BacklogReply answer) { reply = std::move(answer); }, h->now);
+    return reply;
+  }
   void declare(const QueueFields& fields = {}) {
     auto made = std::make_shared<QueueCatalog>();
     made->add(*with_fields({.name = "jobs", .filter = "t"}, fields), "id");
@@ -55,7 +63,7 @@ class DeclaredQueues : public Journal {
   std::string content(const std::string& name = "jobs") {
     write();
     std::string text;
-    for (const PeekedMessage& one : h->broker.queues().answer({Action::peek, name, 100}).messages)
+    for (const PeekedMessage& one : ask(Action::peek, name).messages)
       text.append(one.message->payload()).append(one.dead_reason.empty() ? "" : ":").append(one.dead_reason);
     return text;
   }
@@ -91,7 +99,7 @@ TEST_F(DeclaredQueues, AfterACrashLeasesAreInTheQueueAndNotInTheSession) {
   write();
   crash();
   declare();
-  EXPECT_EQ(h->broker.queues().answer({Action::peek_session, "c", 9}).count, 0U);
+  EXPECT_EQ(ask(Action::peek, "c").count, 0U);
   EXPECT_EQ(got(h->connecting(durable("c"))), "acd");
 }
 
@@ -139,7 +147,7 @@ TEST_F(DeclaredQueues, ARejectionThroughShareIsFinalUntilItIsRequeued) {
   got(client);
   reject(client, 'a');
   EXPECT_EQ(content("jobs.dead"), "a:rejected");
-  EXPECT_EQ(h->broker.queues().answer({Action::requeue, "jobs.dead"}).count, 1U);
+  EXPECT_EQ(ask(Action::requeue, "jobs.dead").count, 1U);
   EXPECT_EQ(got(client), "a");
   EXPECT_EQ(content("jobs.dead"), "");
 }
@@ -250,7 +258,7 @@ TEST_F(DeclaredQueues, LimitsAndPurgesSpareLeasedMessages) {
   TestClient& client = consumer("c", 1);
   fill("abcde");
   EXPECT_EQ(content(), "ade");
-  EXPECT_EQ(h->broker.queues().answer({Action::purge, "jobs"}).count, 2U);
+  EXPECT_EQ(ask(Action::purge, "jobs").count, 2U);
   fill("f");
   EXPECT_EQ(got(client), "a");
   ack(client, 'a');

@@ -9,7 +9,6 @@ namespace meshmq::broker {
 namespace {
 
 constexpr std::size_t queue_steps_per_run = 2048;
-constexpr PageSize requeue_batch{512, 4 * 1024 * 1024};
 
 std::string_view dead_reason_of(LeaseOutcome outcome) {
   if (outcome == LeaseOutcome::disconnected) return "disconnected";
@@ -105,7 +104,7 @@ void ServedQueue::node_down(std::uint16_t node) {
 void ServedQueue::tick(Now now) {
   detach_if(
       [&](const Attachment& attachment) { return attachment.heard_at + lease_silence_max <= now.mono; });
-  if (to_clear_ == 0) totals_.dropped += lane_.take_dropped();
+  totals_.dropped += lane_.take_dropped();
   if (commit_ && *commit_ == Commit::refused) commit_.reset();
   run(now);
 }
@@ -114,8 +113,7 @@ void ServedQueue::run(Now now) {
   if (commit_ && *commit_ == Commit::done) end_transfer();
   leases_.end_delays(now.mono);
   std::size_t left = queue_steps_per_run;
-  while (left != 0 && to_clear_ != 0 && clear_one(now)) --left;
-  while (left != 0 && to_clear_ == 0 && lease_one(now)) --left;
+  while (left != 0 && !paused_ && lease_one(now)) --left;
   while (left != 0 && drop_one(now)) --left;
   if (left == 0) world_.sessions.note_fed(session_);
   if (!transfers_.empty() && !commit_) begin_transfer(now);
@@ -169,7 +167,6 @@ bool ServedQueue::exceeds_limits(std::size_t more) const {
 void ServedQueue::count_dropped(bool outdated) {
   count_discard(world_.metrics, outdated ? Discard::expired : Discard::work_queue);
   ++totals_.dropped;
-  if (to_clear_ != 0) --to_clear_;
 }
 
 bool ServedQueue::evict() {
@@ -186,13 +183,12 @@ bool ServedQueue::drop_one(Now now) {
   const std::optional<LeaseNumber> oldest = front(now);
   if (!oldest) return drops_oldest && evict();
   if (!drops_oldest && !is_outdated(*leases_.items().at(*oldest).message, now)) return false;
-  leases_.withdraw(*oldest);
   count_dropped(!drops_oldest);
-  erase(*oldest);
+  erase_waiting(*oldest);
   return true;
 }
 
-// ---------------------------------------------------------------- to the partner lane
+// ---------------------------------------------------------------- dead letters
 
 void ServedQueue::begin_transfer(Now now) {
   if (!world_.node.router.has_route(queue_.partner_lane)) return;
@@ -219,28 +215,20 @@ void ServedQueue::end_transfer() {
 
 // ---------------------------------------------------------------- operators
 
-std::uint64_t ServedQueue::clear(bool requeue) {
-  requeues_ = requeue;
-  to_clear_ = leases_.waiting() + lane_.size();
-  totals_.dropped += lane_.take_dropped();
-  world_.sessions.note_fed(session_);
-  return to_clear_;
+ServedQueue::LeaseStates ServedQueue::lease_states() const {
+  LeaseStates states;
+  for (const auto& [number, item] : leases_.items())
+    states[item.slot] = {number, leases_.is_waiting(number), item.deliveries};
+  return states;
 }
 
-bool ServedQueue::clear_one(Now now) {
-  // Messages that have expired meanwhile must not be made up for with newer ones.
-  const std::uint64_t expired = lane_.take_dropped();
-  totals_.dropped += expired;
-  to_clear_ =
-      std::min<std::uint64_t>(to_clear_ - std::min(to_clear_, expired), leases_.waiting() + lane_.size());
-  if (requeues_ && !transfers_.empty() && requeue_batch.reached_by(transfers_.size(), leases_.bytes()))
-    return false;
-  const std::optional<LeaseNumber> number = front(now);
-  if (!number || to_clear_ == 0) return false;
-  --to_clear_;
-  leases_.withdraw(*number);
-  requeues_ ? transfers_.push_back({*number}) : erase(*number);
-  return true;
+void ServedQueue::erase_waiting(LeaseNumber number) {
+  leases_.withdraw(number);
+  erase(number);
+}
+
+void ServedQueue::set_paused(bool paused) {
+  if (std::exchange(paused_, paused) != paused) world_.sessions.note_fed(session_);
 }
 
 QueueStats ServedQueue::stats() const {
@@ -252,18 +240,6 @@ QueueStats ServedQueue::stats() const {
   result.full = exceeds_limits(1);
   if (!leases_.items().empty()) result.oldest_at = leases_.items().begin()->second.message->created_at();
   return result;
-}
-
-std::vector<PeekedMessage> ServedQueue::peek(std::size_t limit) const {
-  std::vector<PeekedMessage> messages;
-  for (const auto& [number, item] : leases_.items()) {
-    if (messages.size() == limit) break;
-    messages.push_back({item.message, item.holder != 0, item.deliveries, item.dead_reason});
-  }
-  std::vector<LoadedMessage> rest;
-  lane_.peek(limit - messages.size(), rest);
-  for (const LoadedMessage& one : rest) messages.push_back({one.message, false, 0, one.dead_reason});
-  return messages;
 }
 
 }  // namespace meshmq::broker

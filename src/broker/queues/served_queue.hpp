@@ -34,10 +34,19 @@ class ServedQueue {
   void tick(Now now);
 
   QueueStats stats() const;
-  std::vector<PeekedMessage> peek(std::size_t limit) const;
-  /// Begins to remove the messages that are waiting now, and returns their number. With `requeue` they go to
-  /// DeclaredQueue::partner_lane.
-  std::uint64_t clear(bool requeue);
+
+  // --- for Backlogs
+  struct LeaseState {
+    LeaseNumber number = 0;
+    bool waiting = false;
+    std::uint32_t deliveries = 0;
+  };
+  /// By LoadedMessage::slot.
+  using LeaseStates = std::map<mqtt::PacketId, LeaseState>;
+  LeaseStates lease_states() const;
+  void erase_waiting(LeaseNumber number);
+  /// A paused queue grants no leases.
+  void set_paused(bool paused);
 
  private:
   struct Attachment {
@@ -46,7 +55,7 @@ class ServedQueue {
     std::uint64_t received = 0;
     TimePoint heard_at{};
   };
-  /// A withdrawn message on its way to the partner lane. It is erased once that has committed it.
+  /// A withdrawn message on its way to the dead letters. It is erased once they have committed it.
   struct Transfer {
     LeaseNumber number = 0;
     std::string_view dead_reason{};  ///< a literal
@@ -61,7 +70,6 @@ class ServedQueue {
 
   /// These return false if there is nothing more to do for now.
   bool load(Now now);
-  bool clear_one(Now now);
   bool drop_one(Now now);
   bool lease_one(Now now);
 
@@ -86,8 +94,7 @@ class ServedQueue {
   std::vector<Transfer> transfers_;
   std::size_t submitted_ = 0;       ///< the transfers at the front that `commit_` is about
   std::shared_ptr<Commit> commit_;  ///< shared with a completion that may outlive this object
-  std::uint64_t to_clear_ = 0;
-  bool requeues_ = false;
+  bool paused_ = false;
   QueueStats totals_;
 };
 

@@ -63,6 +63,17 @@ class Inflight {
   void unpark(InflightEntry& entry, TimePoint now);
   /// When the oldest unanswered entry was sent; `if_none` if there is none.
   TimePoint oldest_sent_at(TimePoint if_none) const;
+  /// The wanted entry that was sent first, or nullptr.
+  template <class Wanted>
+  const InflightEntry* oldest_if(Wanted&& wanted) const {
+    const InflightEntry* oldest = nullptr;
+    for (std::uint32_t i = 0; size_ != 0 && i < capacity_; ++i) {
+      const InflightEntry& entry = slots_[i];
+      const bool is_older = oldest == nullptr || next_order_ - entry.order > next_order_ - oldest->order;
+      if (entry.packet_id != 0 && is_older && wanted(entry)) oldest = &entry;
+    }
+    return oldest;
+  }
   /// Frees all memory if there are no entries.
   void trim();
 

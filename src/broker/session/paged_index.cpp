@@ -134,6 +134,14 @@ void PagedIndex::scan(RowNumber after, const Visit& visit) const {
   while (it != chunks_.end() && scan(*it, later)) ++it;
 }
 
+void PagedIndex::scan_from(std::size_t offset, const Visit& visit) const {
+  auto it = chunks_.begin();
+  for (; it != chunks_.end() && it->second.count <= offset; ++it) offset -= it->second.count;
+  std::size_t seen = 0;
+  const Visit later = [&](const QueueEntry& entry) { return seen++ < offset || visit(entry); };
+  while (it != chunks_.end() && scan(*it, later)) ++it;
+}
+
 void PagedIndex::scan_redispatchable(const Visit& visit) const {
   const Visit shared = [&](const QueueEntry& entry) { return !entry.is_redispatchable() || visit(entry); };
   for (const auto& chunk : chunks_) {

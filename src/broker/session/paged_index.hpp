@@ -68,6 +68,8 @@ class PagedIndex {
   void insert(const QueueEntry& entry);
   /// Visits the entries whose row is greater than `after`.
   void scan(RowNumber after, const Visit& visit) const;
+  /// Visits all but the first `offset` entries.
+  void scan_from(std::size_t offset, const Visit& visit) const;
   void scan_redispatchable(const Visit& visit) const;
 
   /// The index must not be empty.

@@ -183,8 +183,7 @@ void SessionTransfer::take_back(std::string_view client_id, bool arriving, Now n
 void SessionTransfer::join_group(Session& session, const SavedSubscription& wanted) {
   const auto [group, is_new] = world_.groups.join(session, wanted.filter, wanted.options);
   if (is_new) world_.node.router.share(wanted.filter, group.weight());
-  world_.shared.stranded().note(wanted.filter);
-  world_.shared.stranded().watch(group);
+  world_.shared.stranded().watch(group, session);
   if (world_.consumers != nullptr) world_.consumers->groups_changed(session);
   // Another client may hold it by now; the node decides.
   if (topic::is_exclusive(wanted.filter)) world_.node.exclusive.arrived(session.client_id, wanted.filter);

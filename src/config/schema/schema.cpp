@@ -78,6 +78,10 @@ void stop_publish_clear(Target& t, const Value& v) {
 void shared_dispatch_ack(Target& t, const Value& v) {
   assign(t.config.node.broker.shared_dispatch_ack, v);
 }
+template <Duration broker::Config::*Member>
+void shared_timeout(Target& t, const Value& v) {
+  assign(t.config.node.broker.*Member, v);
+}
 
 using N = node::Config;
 constexpr std::int64_t any = INT64_MAX;
@@ -413,6 +417,18 @@ constexpr Key node_table[] = {
      "Prefer members of a shared subscription that can receive a QoS 1 or 2 message immediately to members "
      "that would queue it",
      shared_dispatch_ack},
+    {"broker.shared_rebalance_after", Type::duration_or_false, at_once, "2s",
+     "How long QoS 1 messages of a shared subscription stay queued for a connected member while another is "
+     "idle; false: no limit",
+     shared_timeout<&broker::Config::shared_rebalance_after>},
+    {"broker.shared_redeliver_after", Type::duration_or_false, at_once, "30s",
+     "How long a member of a shared subscription can be offline before its unacknowledged QoS 1 messages go "
+     "to other members; false: until its session ends",
+     shared_timeout<&broker::Config::shared_redeliver_after>},
+    {"broker.shared_ack_timeout", Type::duration_or_false, at_once, "false",
+     "How long a member of a shared subscription may take for one QoS 1 message while another is idle, "
+     "before it is disconnected and its messages go to other members; false: no limit",
+     shared_timeout<&broker::Config::shared_ack_timeout>},
 
     // ---- retainer
     {"retainer.max_retained_messages", Type::integer, at_once, "0",

@@ -9,6 +9,7 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "broker/contract/backlog.hpp"
 #include "mqtt/message.hpp"
 #include "node/contract/sink_port.hpp"
 #include "node/integration/status.hpp"
@@ -47,11 +48,8 @@ class Integration {
   virtual std::vector<SinkStatus> sinks(Now now) const = 0;
   /// Erases the records that wait in this node's lanes of the resource.
   virtual void discard_backlog(std::string_view resource) = 0;
-  /// The oldest dead letters that this node stores for the resource, as JSON objects.
-  virtual std::vector<std::string> dead_letters(std::string_view resource) const = 0;
-  /// Begins to replay or drop all of them, or one of the oldest by its `id`. Returns their number.
-  virtual std::uint64_t order_dead_letters(std::string_view resource, DeadLetterOrder order,
-                                           std::string_view id) = 0;
+  /// For QueueControl::ask(). They cannot be requeued unless the resource is defined.
+  virtual broker::Backlog dead_letters(std::string_view resource) const = 0;
   /// Connects again, and ends any backoff.
   virtual void restart(std::string_view resource, Now now) = 0;
 

@@ -57,12 +57,8 @@ class IntegrationPart::Implementation final : public Integration {
   void reset_counters(std::string_view rule_id) override { meters_.reset(rule_id); }
   std::vector<SinkStatus> sinks(Now now) const override { return sinks_.statuses(now); }
   void discard_backlog(std::string_view resource) override { sinks_.discard_backlog(resource); }
-  std::vector<std::string> dead_letters(std::string_view resource) const override {
+  broker::Backlog dead_letters(std::string_view resource) const override {
     return sinks_.dead_letters(resource);
-  }
-  std::uint64_t order_dead_letters(std::string_view resource, DeadLetterOrder order,
-                                   std::string_view id) override {
-    return sinks_.order_dead_letters(resource, order, id);
   }
   void restart(std::string_view resource, Now now) override {
     if (SinkWriter* writer = sinks_.find(resource)) writer->restart(now);

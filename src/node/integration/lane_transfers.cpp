@@ -12,13 +12,6 @@ void LaneTransfers::start(const std::string& lane, std::vector<mqtt::MessagePtr>
   submit(lane, now);
 }
 
-std::size_t LaneTransfers::records_of(const std::string& lane) const {
-  std::size_t count = 0;
-  if (!is_busy(lane)) return count;
-  for (const Transfer& transfer : lanes_.at(lane)) count += transfer.records.size();
-  return count;
-}
-
 bool LaneTransfers::advance(Now now) {
   if (!std::exchange(ended_, false)) return false;
   tick(now);

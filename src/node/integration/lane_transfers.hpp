@@ -22,7 +22,6 @@ class LaneTransfers {
   void start(const std::string& lane, std::vector<mqtt::MessagePtr> records, broker::RuleOutputs replacements,
              Now now);
   bool is_busy(const std::string& lane) const { return lanes_.contains(lane); }
-  std::size_t records_of(const std::string& lane) const;
   /// Starts those that have waited for an earlier one. Returns whether one has ended since the last call.
   bool advance(Now now);
   /// Also repeats those that were refused.

@@ -58,12 +58,6 @@ struct LaneProgress {
   bool wants_more = false;
   bool released = false;  ///< the lease ends, and its other records stay in the lane
 };
-/// See Integration::order_dead_letters().
-struct OrderDeadLetters {
-  std::string lane;
-  DeadLetterOrder order = DeadLetterOrder::replay;
-  std::vector<mqtt::MessagePtr> only{};  ///< empty: all
-};
 /// See Integration::receive(). Answered by ReceivedDone.
 struct Received {
   std::uint64_t token = 0;
@@ -85,8 +79,8 @@ struct AlarmChanged {
 };
 
 struct IntegrationCommand {
-  std::variant<RulesChanged, SinksChanged, OpenLane, DiscardLane, LaneProgress, OrderDeadLetters, Received,
-               RemoteClientEvent, AlarmChanged>
+  std::variant<RulesChanged, SinksChanged, OpenLane, DiscardLane, LaneProgress, Received, RemoteClientEvent,
+               AlarmChanged>
       what;
 };
 
@@ -103,7 +97,6 @@ struct LaneState {
   std::size_t bytes = 0;
   WallMillis oldest_at = 0;  ///< 0: unknown, or empty
   bool storing_dead_letters = false;
-  std::vector<mqtt::MessagePtr> oldest_letters{};  ///< of a dead-letter lane
 
   friend bool operator==(const LaneState&, const LaneState&) = default;
 };

@@ -152,29 +152,17 @@ void Sinks::discard_backlog(std::string_view resource) {
   }
 }
 
-std::vector<std::string> Sinks::dead_letters(std::string_view resource) const {
-  std::vector<std::string> letters;
-  const auto lane = lanes_.find(dead_letter_lane(resource));
-  if (lane == lanes_.end()) return letters;
-  for (const mqtt::MessagePtr& letter : lane->second.oldest_letters)
-    letters.push_back(describe_dead_letter(letter));
-  return letters;
-}
-
-std::uint64_t Sinks::order_dead_letters(std::string_view resource, DeadLetterOrder order,
-                                        std::string_view id) {
-  const auto lane = lanes_.find(dead_letter_lane(resource));
-  if (lane == lanes_.end()) return 0;
-  OrderDeadLetters command{lane->first, order};
-  for (const mqtt::MessagePtr& letter : lane->second.oldest_letters) {
-    if (dead_letter_id(*letter) == id) command.only.push_back(letter);
-  }
-  const std::size_t count = id.empty() ? lane->second.records : command.only.size();
-  if (count == 0) return 0;
-  if (order == DeadLetterOrder::drop)
-    context_.log.warning("sink '{}': an operator has dropped {} dead letters", resource, count);
-  tell_lane(lane->first, {std::move(command)});
-  return count;
+broker::Backlog Sinks::dead_letters(std::string_view resource) const {
+  const auto show = [](const mqtt::MessagePtr& letter) {
+    return broker::PeekedMessage{.record = describe_dead_letter(letter)};
+  };
+  broker::Backlog backlog{dead_letter_lane(resource), false, dead_letter_id, show};
+  const auto sink = definitions_.sinks().find(resource);
+  if (sink == definitions_.sinks().end()) return backlog;
+  backlog.requeued = [lanes = sink->second.lanes](const mqtt::MessagePtr& letter, std::uint64_t id, Now now) {
+    return make_replayed(*letter, lanes, id, now);
+  };
+  return backlog;
 }
 
 std::vector<SinkStatus> Sinks::statuses(Now now) const {

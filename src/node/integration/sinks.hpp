@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/contract/backlog.hpp"
 #include "node/integration/definition_table.hpp"
 #include "node/integration/integration_context.hpp"
 #include "node/integration/sink_writer.hpp"
@@ -38,8 +39,7 @@ class Sinks {
   SinkWriter* find(std::string_view resource);
   std::vector<SinkStatus> statuses(Now now) const;
   void discard_backlog(std::string_view resource);
-  std::vector<std::string> dead_letters(std::string_view resource) const;
-  std::uint64_t order_dead_letters(std::string_view resource, DeadLetterOrder order, std::string_view id);
+  broker::Backlog dead_letters(std::string_view resource) const;
 
  private:
   SinkWriter& writer(std::string_view resource);

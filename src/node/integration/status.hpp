@@ -44,8 +44,6 @@ enum class SinkState : std::uint8_t {
   undefined,  ///< a backlog without a resource
 };
 
-enum class DeadLetterOrder : std::uint8_t { replay, drop };
-
 struct SinkStatus {
   std::string id{};
   SinkState state = SinkState::standby;

@@ -59,60 +59,8 @@ void WorkerDeadLetters::announce(const SetAside& rejected, const rule::SinkOptio
                         resource, outputs);
 }
 
-void WorkerDeadLetters::order(const OrderDeadLetters& m) {
-  const auto backlog = worker_.broker.lanes().backlog(m.lane);
-  if (!backlog) return;
-  std::deque<Order>& orders = orders_[m.lane];
-  if (m.only.empty()) orders.clear();
-  orders.push_back({m, backlog->records - std::min(backlog->records, transfers_.records_of(m.lane))});
-}
-
-void WorkerDeadLetters::forget_absent_lanes() {
-  std::erase_if(orders_, [this](const auto& item) { return !worker_.broker.lanes().backlog(item.first); });
-}
-
 bool WorkerDeadLetters::advance(const std::string& lane, const rule::SinkOptions* options, Now now) {
-  if (transfers_.is_busy(lane)) return false;
-  std::deque<Order>& orders = orders_[lane];
-  while (!orders.empty() && orders.front().remaining == 0) orders.pop_front();
-  if (!orders.empty()) return carry_out(orders.front(), options, now);
   return options != nullptr && enforce_limit(lane, *options, now);
-}
-
-std::vector<mqtt::MessagePtr> WorkerDeadLetters::oldest(const std::string& lane, Now now) {
-  broker::Lanes& lanes = worker_.broker.lanes();
-  std::vector<mqtt::MessagePtr> letters = lanes.in_flight(lane);
-  const std::size_t bytes = footprint_of_letters(letters);
-  if (letters.size() < shown_max && bytes < dead_letter_page.bytes) {
-    for (mqtt::MessagePtr& letter :
-         lanes.take_more(lane, {shown_max - letters.size(), dead_letter_page.bytes - bytes}, now))
-      letters.push_back(std::move(letter));
-  }
-  letters.resize(std::min(letters.size(), shown_max));
-  return letters;
-}
-
-bool WorkerDeadLetters::carry_out(Order& order, const rule::SinkOptions* options, Now now) {
-  const OrderDeadLetters& what = order.what;
-  broker::Lanes& lanes = worker_.broker.lanes();
-  if (lanes.backlog(what.lane)->records == 0 || (what.order == DeadLetterOrder::replay && options == nullptr))
-    order.remaining = 0;
-  std::vector<mqtt::MessagePtr> letters = lanes.take(what.lane, dead_letter_page, now);
-  // The next page is being read.
-  if (letters.empty()) return false;
-  std::erase_if(letters, [&](const auto& letter) {
-    return !what.only.empty() && std::ranges::find(what.only, letter) == what.only.end();
-  });
-  letters.resize(std::min(letters.size(), order.remaining));
-  order.remaining = what.only.empty() ? order.remaining - letters.size() : 0;
-  broker::RuleOutputs replayed;
-  for (const mqtt::MessagePtr& letter : letters) {
-    if (what.order == DeadLetterOrder::replay)
-      replayed.push_back(
-          make_replayed(*letter, options->lanes, worker_.broker.publishing().next_message_id(), now));
-  }
-  transfers_.start(what.lane, std::move(letters), std::move(replayed), now);
-  return true;
 }
 
 bool WorkerDeadLetters::enforce_limit(const std::string& lane, const rule::SinkOptions& options, Now now) {

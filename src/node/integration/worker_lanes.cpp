@@ -94,31 +94,24 @@ void WorkerLanes::handle(const LaneProgress& m, Now now) {
   if (m.released) lane = {};
 }
 
-void WorkerLanes::handle(const OrderDeadLetters& m, Now) {
-  dead_letters_.order(m);
-  changed_ = true;
-}
-
 // ---------------------------------------------------------------- time
 
 void WorkerLanes::tick(Now now) {
   changed_ = true;
   transfers_.tick(now);
-  dead_letters_.forget_absent_lanes();
   std::erase_if(lanes_, [&](const auto& item) {
     return item.second.lent == 0 && !worker_.broker.lanes().backlog(item.first);
   });
-  list_lanes(now);
+  list_lanes();
 }
 
-void WorkerLanes::list_lanes(Now now) {
+void WorkerLanes::list_lanes() {
   std::vector<LaneState> states;
   for (const std::string& name : worker_.broker.lanes().names()) {
     const broker::Lanes::Backlog backlog = *worker_.broker.lanes().backlog(name);
     LaneState& state = states.emplace_back(LaneState{name, backlog.records, backlog.bytes, backlog.next_at});
     const std::vector<mqtt::MessagePtr> batch = worker_.broker.lanes().in_flight(name);
     state.storing_dead_letters = dead_letters_.is_storing(name);
-    if (is_dead_letter_lane(name) && !stopped_) state.oldest_letters = dead_letters_.oldest(name, now);
     if (batch.empty() || backlog.records == 0) continue;
     state.oldest_at = batch.front()->created_at();
     for (const mqtt::MessagePtr& record : batch) state.bytes += record->footprint();

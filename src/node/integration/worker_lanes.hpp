@@ -26,7 +26,6 @@ class WorkerLanes {
   void handle(const OpenLane& m, Now now);
   void handle(const DiscardLane& m, Now now);
   void handle(const LaneProgress& m, Now now);
-  void handle(const OrderDeadLetters& m, Now now);
   /// The node is shutting down, and its lanes are about to move.
   void stop() { stopped_ = true; }
   void end_of_turn(Now now);
@@ -43,7 +42,7 @@ class WorkerLanes {
   const SinkPlan* plan_of(const std::string& name) const;
   void send_batch(const std::string& name, Lane& lane, Now now);
   const rule::SinkOptions* options_of(const std::string& name) const;
-  void list_lanes(Now now);
+  void list_lanes();
 
   const WorkerContext worker_;
   LaneTransfers transfers_;

@@ -21,9 +21,14 @@ struct OpenQueueLane {
 struct DiscardQueueLane {
   std::string lane;
 };
+/// BacklogReply::found says whether the queue has got its routes in time.
+struct AwaitRoutes {
+  std::string queue;
+};
+using QueueRequest = std::variant<broker::BacklogRequest, AwaitRoutes>;
 struct AskBacklog {
   OperationId operation;
-  broker::BacklogRequest request;
+  QueueRequest request;
 };
 struct QueueCommand {
   std::variant<QueuesChanged, OpenQueueLane, DiscardQueueLane, AskBacklog> what;
@@ -37,8 +42,13 @@ struct BacklogAnswered {
   OperationId operation;
   broker::BacklogReply reply;
 };
+/// See broker::StrandedMessages::stalled().
+struct MemberStalled {
+  WorkerIndex worker;
+  std::string description;  ///< empty: none is any more
+};
 struct QueueReport {
-  std::variant<QueueLanesListed, BacklogAnswered> what;
+  std::variant<QueueLanesListed, BacklogAnswered, MemberStalled> what;
 };
 
 }  // namespace meshmq::node

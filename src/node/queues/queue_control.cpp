@@ -50,11 +50,14 @@ void QueueControl::write_rows(Now now) {
   announce_full_queues();
 }
 
-void QueueControl::ask(OperationId operation, broker::BacklogRequest request,
+void QueueControl::ask(OperationId operation, QueueRequest request,
                        std::shared_ptr<broker::BacklogReply> reply, Now now) {
-  const bool of_session = request.action == broker::BacklogRequest::Action::peek_session;
-  const broker::DeclaredQueue* queue = of_session ? nullptr : catalog().find(request.name);
-  const std::string session = queue == nullptr ? request.name : queue->lane;
+  std::string session;
+  if (const auto* wanted = std::get_if<broker::BacklogRequest>(&request)) {
+    session = wanted->backlog.session;
+  } else if (const broker::DeclaredQueue* queue = catalog().find(std::get_if<AwaitRoutes>(&request)->queue)) {
+    session = queue->lane;
+  }
   asked_[operation] = {std::move(reply), now.mono + backlog_answer_wait};
   tell_home_of(session, {AskBacklog{operation, std::move(request)}});
 }
@@ -63,6 +66,10 @@ void QueueControl::handle(ToControlQueues& m, Now) {
   if (auto* listed = std::get_if<QueueLanesListed>(&m.report->what)) {
     lanes_[listed->worker] = std::move(listed->lanes);
     return announce_full_queues();
+  }
+  if (auto* stalled = std::get_if<MemberStalled>(&m.report->what)) {
+    stalled_members_[stalled->worker] = std::move(stalled->description);
+    return;
   }
   BacklogAnswered& answered = *std::get_if<BacklogAnswered>(&m.report->what);
   if (const auto asked = asked_.extract(answered.operation)) {
@@ -167,6 +174,12 @@ QueueControl::AlarmTexts QueueControl::backlog_alarms() const {
     alarms[fmt::format("queue/{}/dead_letters", parent)] =
         fmt::format("{} dead letters wait in queue {}", figures.messages, queue->name);
   });
+  for (const auto& [worker, member] : stalled_members_) {
+    if (!member.empty())
+      alarms["shared_subscription_stalled"] = fmt::format(
+          "member {} is connected but does not acknowledge its messages; see broker.shared_ack_timeout",
+          member);
+  }
   return alarms;
 }
 

@@ -27,8 +27,7 @@ class QueueControl final : public ControlPart {
   /// By name, for the queues whose lanes are on this node; up to a tick old.
   std::map<std::string, broker::QueueStats> stats() const;
   /// Asks the worker that would have the backlog. Fills `reply`, then calls ControlPorts::operation_done().
-  void ask(OperationId operation, broker::BacklogRequest request, std::shared_ptr<broker::BacklogReply> reply,
-           Now now);
+  void ask(OperationId operation, QueueRequest request, std::shared_ptr<broker::BacklogReply> reply, Now now);
 
   void handle(ToControlQueues& m, Now now);
   void write_rows(Now now) override;
@@ -59,6 +58,7 @@ class QueueControl final : public ControlPart {
   QueueDeclarations declarations_;
   QueuesChanged told_;
   std::map<WorkerIndex, std::map<std::string, broker::QueueStats>> lanes_;
+  std::map<WorkerIndex, std::string> stalled_members_;
   std::map<std::string, TimePoint> missing_since_;
   std::map<OperationId, Asked> asked_;
   std::vector<std::string> full_;

@@ -1,5 +1,8 @@
 #include "node/queues/worker_queues.hpp"
 
+#include <fmt/format.h>
+
+#include "broker/delivery/shared_dispatch.hpp"
 #include "broker/lanes.hpp"
 #include "broker/queues/queues.hpp"
 #include "node/queues/lease_wire.hpp"
@@ -28,26 +31,45 @@ void WorkerQueues::apply(const DiscardQueueLane& m, Now now) {
 }
 
 void WorkerQueues::apply(const AskBacklog& m, Now now) {
-  // Within PeerCalls::answer_wait.
-  const bool awaits_route = m.request.action == broker::BacklogRequest::Action::await_route;
-  if (!try_answer(m, false)) waiting_.emplace_back(m, now.mono + Duration(awaits_route ? 4000 : 500));
+  if (const auto* routes = std::get_if<AwaitRoutes>(&m.request)) {
+    // Within PeerCalls::answer_wait.
+    route_waits_.push_back({m.operation, routes->queue, now.mono + std::chrono::seconds(4)});
+    return answer_route_waits(now);
+  }
+  const broker::BacklogRequest& request = *std::get_if<broker::BacklogRequest>(&m.request);
+  const auto done = [this, operation = m.operation, request](broker::BacklogReply reply) {
+    if (request.action == broker::BacklogAction::purge && reply.count != 0)
+      worker_.log.warning("{}: an operator has dropped {} messages", request.label, reply.count);
+    answer(operation, std::move(reply));
+  };
+  worker_.broker.queues().backlogs().ask(request, done, now);
 }
 
-bool WorkerQueues::try_answer(const AskBacklog& asked, bool is_last_attempt) {
-  broker::BacklogReply reply = worker_.broker.queues().answer(asked.request);
-  const bool is_complete =
-      asked.request.action == broker::BacklogRequest::Action::await_route
-          ? reply.found
-          : reply.messages.size() >= std::min<std::uint64_t>(asked.request.limit, reply.count);
-  if (!is_complete && !is_last_attempt) return false;
+void WorkerQueues::answer(OperationId operation, broker::BacklogReply reply) {
   list_lanes();
-  report({BacklogAnswered{asked.operation, std::move(reply)}});
-  return true;
+  report({BacklogAnswered{operation, std::move(reply)}});
+}
+
+void WorkerQueues::answer_route_waits(Now now) {
+  std::erase_if(route_waits_, [&](const RouteWait& wait) {
+    const bool is_routed = worker_.broker.queues().is_routed(wait.queue);
+    if (!is_routed && now.mono < wait.deadline) return false;
+    answer(wait.operation, {is_routed});
+    return true;
+  });
 }
 
 void WorkerQueues::tick(Now now) {
-  std::erase_if(waiting_, [&](const auto& item) { return try_answer(item.first, item.second <= now.mono); });
+  answer_route_waits(now);
   list_lanes();
+  report_stalled_member();
+}
+
+void WorkerQueues::report_stalled_member() {
+  const auto& all = worker_.broker.shared().stranded().stalled();
+  const std::string first =
+      all.empty() ? "" : fmt::format("'{:.200}' of {:.200}", all.begin()->second, all.begin()->first);
+  if (std::exchange(stalled_, first) != first) report({MemberStalled{worker_.self, first}});
 }
 
 void WorkerQueues::list_lanes() {

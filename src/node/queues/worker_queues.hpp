@@ -35,6 +35,12 @@ class WorkerQueues final : private broker::LeasePort {
   }
 
  private:
+  struct RouteWait {
+    OperationId operation;
+    std::string queue;
+    TimePoint deadline;
+  };
+
   std::optional<broker::WorkerAddress> locate(std::string_view lane, std::uint32_t attempt) override;
   void send(const broker::LeaseBatch& batch, Now now) override;
 
@@ -42,8 +48,9 @@ class WorkerQueues final : private broker::LeasePort {
   void apply(const OpenQueueLane& m, Now now);
   void apply(const DiscardQueueLane& m, Now now);
   void apply(const AskBacklog& m, Now now);
-  /// False: the request waits for a route or for the disk.
-  bool try_answer(const AskBacklog& asked, bool is_last_attempt);
+  void answer(OperationId operation, broker::BacklogReply reply);
+  void answer_route_waits(Now now);
+  void report_stalled_member();
   void list_lanes();
   void report(QueueReport what);
   void node_down(Slot slot);
@@ -55,8 +62,9 @@ class WorkerQueues final : private broker::LeasePort {
   broker::QueueCatalogPtr catalog_;
   std::set<std::string> routed_;  ///< lanes that have had a route
   std::map<std::string, broker::QueueStats> listed_;
-  std::vector<std::pair<AskBacklog, TimePoint>> waiting_;  ///< with their deadlines
-  cluster::RouteMatch match_;                              ///< scratch
+  std::vector<RouteWait> route_waits_;
+  std::string stalled_;        ///< as last reported
+  cluster::RouteMatch match_;  ///< scratch
 };
 
 }  // namespace meshmq::node

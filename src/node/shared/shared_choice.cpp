@@ -76,6 +76,13 @@ std::optional<SharedChoice> SharedChooser::any(const RouteMatch::Group& group, S
   return resolve(group, pick, usable);
 }
 
+std::optional<SharedChoice> SharedChooser::again(const RouteMatch::Group& group, const mqtt::Message& message,
+                                                 SharedPick pick, const Usable& usable) {
+  if (!is_hashed(strategy_)) return any(group, pick, usable);
+  pick.number = number_for(group, message);
+  return resolve(group, pick, usable);
+}
+
 std::optional<SharedChoice> SharedChooser::resolve(const RouteMatch::Group& group, SharedPick pick,
                                                    const Usable& usable) {
   const Count sum = count(group, usable);

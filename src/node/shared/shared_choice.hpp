@@ -43,6 +43,9 @@ class SharedChooser {
   /// Any member of the usable destinations.
   std::optional<SharedChoice> any(const cluster::RouteMatch::Group& group, broker::SharedPick pick,
                                   const Usable& usable);
+  /// For a message whose member has failed: any(), but the hash strategies keep each key together.
+  std::optional<SharedChoice> again(const cluster::RouteMatch::Group& group, const mqtt::Message& message,
+                                    broker::SharedPick pick, const Usable& usable);
 
  private:
   std::uint32_t number_for(const cluster::RouteMatch::Group& group, const mqtt::Message& message);

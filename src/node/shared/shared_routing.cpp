@@ -24,9 +24,7 @@ SharedChoice SharedRouting::avoid_congestion(const cluster::RouteMatch::Group& g
   if (choice.slot.value < config_.workers || !port_.lags(choice.slot)) return choice;
   // These strategies keep related messages in order, which matters more than speed.
   const broker::SharedStrategy strategy = config_.broker.shared_strategy;
-  if (strategy == broker::SharedStrategy::hash_clientid || strategy == broker::SharedStrategy::hash_topic ||
-      strategy == broker::SharedStrategy::sticky)
-    return choice;
+  if (is_hashed(strategy) || strategy == broker::SharedStrategy::sticky) return choice;
   const auto other =
       chooser_.any(group, choice.pick, [this](Slot slot) { return port_.usable(slot) && !port_.lags(slot); });
   return other && !other->pick.last_resort ? *other : choice;
@@ -89,10 +87,11 @@ void SharedRouting::send(const SharedChoice& choice, GroupHints::Hint hint) {
   if (!send(choice, message, token)) hints_.failed(token);
 }
 
-std::optional<SharedChoice> SharedRouting::any_member(const cluster::RouteMatch& match) {
+std::optional<SharedChoice> SharedRouting::any_member(const cluster::RouteMatch& match,
+                                                      const mqtt::Message& message) {
   if (!match.has_groups()) return std::nullopt;
-  const auto choice =
-      chooser_.any(match.group(0), {.requeued = true}, [this](Slot slot) { return port_.usable(slot); });
+  const auto choice = chooser_.again(match.group(0), message, {.requeued = true},
+                                     [this](Slot slot) { return port_.usable(slot); });
   return choice ? avoid_congestion(match.group(0), *choice) : choice;
 }
 
@@ -107,7 +106,12 @@ bool SharedRouting::pass_on(const mqtt::MessagePtr& message, const SharedPick& p
   routes_.match_group(pick.group, group_match_);
   const auto others = [this](Slot slot) { return slot != self_ && port_.usable(slot); };
   std::optional<SharedChoice> choice;
-  if (again && group_match_.has_groups()) choice = chooser_.any(group_match_.group(0), next, others);
+  if (again && group_match_.has_groups()) {
+    // Where full members are skipped, a hash would try the same ones each time.
+    const bool skips = config_.broker.shared_dispatch_ack || message->qos() == mqtt::QoS::at_most_once;
+    choice = skips ? chooser_.any(group_match_.group(0), next, others)
+                   : chooser_.again(group_match_.group(0), *message, next, others);
+  }
   if (has_members && (!choice || choice->pick.last_resort || port_.lags(choice->slot))) return false;
   if (!choice) {
     park(message, pick.group, now);
@@ -124,7 +128,7 @@ bool SharedRouting::redispatch(const mqtt::MessagePtr& message, std::string_view
                                Now now) {
   group_match_.clear();
   routes_.match_group(group, group_match_);
-  const std::optional<SharedChoice> choice = any_member(group_match_);
+  const std::optional<SharedChoice> choice = any_member(group_match_, *message);
   if (choice && !hints_.durable()) return send(*choice, message, token);
   choice ? send(*choice, hints_.create(group, message, now)) : park(message, group, now);
   return false;
@@ -156,7 +160,7 @@ void SharedRouting::retry(const std::string& group, std::deque<GroupHints::Hint>
   group_match_.clear();
   const bool may_exist = routes_.match_group(group, group_match_) || !complete;
   for (std::size_t left = hints.size(); left > 0; --left, hints.pop_front()) {
-    if (const std::optional<SharedChoice> choice = any_member(group_match_)) {
+    if (const std::optional<SharedChoice> choice = any_member(group_match_, *hints.front().message)) {
       send(*choice, std::move(hints.front()));
       continue;
     }

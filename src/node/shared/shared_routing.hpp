@@ -87,7 +87,7 @@ class SharedRouting {
  private:
   bool send(const SharedChoice& choice, const mqtt::MessagePtr& message, broker::Token token);
   void send(const SharedChoice& choice, GroupHints::Hint hint);
-  std::optional<SharedChoice> any_member(const cluster::RouteMatch& match);
+  std::optional<SharedChoice> any_member(const cluster::RouteMatch& match, const mqtt::Message& message);
   /// Prefers a connected member that no congested link leads to.
   SharedChoice avoid_congestion(const cluster::RouteMatch::Group& group, const SharedChoice& choice);
   void retry(const std::string& group, std::deque<GroupHints::Hint>& hints, bool complete, Now now);

@@ -30,6 +30,7 @@ struct Parameter {
   std::string_view type;  ///< string, integer, number, boolean
   std::string_view help;
   bool repeats = false;  ///< below /api/v5; Call::params then has the values separated by NUL
+  bool narrows = false;  ///< it limits what is changed, so an empty value must not pass for an absent one
 };
 
 /// Who may ask.

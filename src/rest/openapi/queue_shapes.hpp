@@ -47,6 +47,7 @@ inline constexpr Field v5_backlog_fields[] = {
 };
 
 inline constexpr Field v5_backlog_message_fields[] = {
+    {"id", "string", "Selects a dead letter for a purge or a requeue"},
     {"topic", "string", ""},
     {"payload", "string", "The first 16 KB, in Base64"},
     {"payload_bytes", "integer", ""},

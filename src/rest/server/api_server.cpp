@@ -137,7 +137,10 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
   if (!query && call.v5) return call.refuse(400, "BAD_REQUEST", "malformed query string");
   if (!query) return call.respond(plain(400, "Bad Request"));
   // Programs send the filters that they do not use as empty ones.
-  if (call.v5) std::erase_if(*query, [](const auto& parameter) { return parameter.second.empty(); });
+  std::erase_if(*query, [&](const auto& given) {
+    const auto narrows = [&](const Parameter& known) { return known.narrows && known.name == given.first; };
+    return call.v5 && given.second.empty() && std::ranges::none_of(call.endpoint->query, narrows);
+  });
   call.params.merge(*query);
   if (!call.v5 && is_misled_by_v4(context_, request)) return call.respond(plain(404, "Use /api/v5."));
   if (comes_from_elsewhere(request))

@@ -1,5 +1,6 @@
 // Resources as in EMQ X 4.3, and the sink that each of them is.
 
+#include "admin/queues/backlogs.hpp"
 #include "rest/v4/rule_calls.hpp"
 #include "rule/actions/registry.hpp"
 
@@ -128,27 +129,31 @@ void discard_sink_backlog(ApiServer& api, const Call& call) {
 }
 
 void fail_for_letters(const Call& call, const Error& error) {
-  error.code == Errc::unreachable ? call.fail(Code::badrpc, error.message) : fail_with(call, error);
+  const bool is_late = error.code == Errc::unreachable || error.code == Errc::timed_out;
+  is_late ? call.fail(Code::badrpc, error.message) : fail_with(call, error);
 }
 
-void list_sink_letters(ApiServer& api, const Call& call) {
-  admin::list_dead_letters(api.context(), std::string(call.get("id")), call.now,
-                           [call](const Result<rule::Value>& rows) {
-                             rows ? call.ok(admin::as_json(*rows)) : fail_for_letters(call, rows.error());
-                           });
-}
-
-template <node::DeadLetterOrder Order>
-void order_sink_letters(ApiServer& api, const Call& call) {
-  const auto answer = [call](const Result<std::int64_t>& count) {
-    count ? call.ok(Json::object({{"count", *count}})) : fail_for_letters(call, count.error());
+template <broker::BacklogAction Action>
+void ask_sink_letters(ApiServer& api, const Call& call) {
+  constexpr bool lists = Action == broker::BacklogAction::peek;
+  if (call.params.contains("record") && call.get("record").empty())
+    return fail_with(call, {Errc::invalid_argument, "record: must not be empty"});
+  const auto answer = [call](const Result<rule::Value>& letters) {
+    if (!letters) return fail_for_letters(call, letters.error());
+    call.ok(lists ? admin::as_json((*letters)["messages"])
+                  : Json::object({{"count", (*letters)["count"].integer()}}));
   };
-  admin::order_dead_letters(api.context(), std::string(call.get("id")), Order,
-                            std::string(call.get("record")), call.now, answer);
+  const std::string words[] = {std::string(call.get("id")),
+                               std::string(call.get(lists ? "_limit" : "record")),
+                               std::string(call.get("_page"))};
+  admin::ask_backlog(api.context(), admin::backlog_call(Action, admin::BacklogOf::sink, words), call.now,
+                     answer);
 }
 
+constexpr Parameter dead_letter_pages[] = {{"_page", "integer", "Page number, starting at 1"},
+                                           {"_limit", "integer", "Dead letters per page: 100, or up to 500"}};
 constexpr Parameter dead_letter_parameters[] = {
-    {"record", "string", "Only the listed dead letter with this ID"}};
+    {.name = "record", .type = "string", .help = "Only the dead letter with this ID", .narrows = true}};
 constexpr Parameter connection_test_parameters[] = {{"test", "boolean", "Only connect to the destination"}};
 constexpr Parameter force_parameters[] = {{"force", "boolean", "Also erase its backlog and dead letters"}};
 
@@ -236,22 +241,23 @@ constexpr Endpoint resource_rows[] = {
     {.method = "GET",
      .path = "/sinks/:id/dead_letters",
      .name = "list_sink_dead_letters",
-     .help = "List the 100 oldest dead letters of a sink",
-     .run = list_sink_letters,
+     .help = "List the dead letters of a sink, oldest first",
+     .run = ask_sink_letters<broker::BacklogAction::peek>,
      .data = "[SinkDeadLetter]",
+     .query = dead_letter_pages,
      .credentials = Credentials::administrator},
     {.method = "POST",
      .path = "/sinks/:id/replay",
      .name = "replay_sink_dead_letters",
      .help = "Queue the dead letters of a sink again",
-     .run = order_sink_letters<node::DeadLetterOrder::replay>,
+     .run = ask_sink_letters<broker::BacklogAction::requeue>,
      .data = "SinkDeadLetterCount",
      .query = dead_letter_parameters},
     {.method = "DELETE",
      .path = "/sinks/:id/dead_letters",
      .name = "drop_sink_dead_letters",
      .help = "Erase the dead letters of a sink",
-     .run = order_sink_letters<node::DeadLetterOrder::drop>,
+     .run = ask_sink_letters<broker::BacklogAction::purge>,
      .data = "SinkDeadLetterCount",
      .query = dead_letter_parameters},
 };

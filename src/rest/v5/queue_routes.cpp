@@ -1,6 +1,6 @@
 // /api/v5/queues and /api/v5/queue as in EMQX 6, and the backlogs of queues and sessions.
 
-#include "admin/queues/operations.hpp"
+#include "admin/queues/backlogs.hpp"
 #include "admin/queues/views.hpp"
 #include "rest/v4/rule_calls.hpp"
 #include "rest/v5/answers.hpp"
@@ -11,7 +11,10 @@ namespace meshmq::rest::v5 {
 namespace {
 
 constexpr Parameter queue_pages[] = {page_number, page_limit};
-constexpr Parameter backlog_limit[] = {{"limit", "integer", "Number of messages: 10, or up to 100"}};
+constexpr Parameter backlog_pages[] = {page_number,
+                                       {"limit", "integer", "Messages per page: 10, or up to 500"}};
+constexpr Parameter backlog_letter[] = {
+    {.name = "id", .type = "string", .help = "Only the dead letter with this ID", .narrows = true}};
 
 void refuse_queue_call(const Call& call, const Error& error) {
   if (error.code == Errc::already_exists) return call.refuse(400, "ALREADY_EXISTS", error.message);
@@ -63,22 +66,13 @@ void erase_queue(ApiServer& api, const Call& call) {
   deleted ? call.ok() : refuse_queue_call(call, deleted.error());
 }
 
-void get_queue_backlog(ApiServer& api, const Call& call) {
-  admin::peek_backlog(api.context(), admin::BacklogOf::queue, queue_named(call), call.get("limit"), call.now,
-                      queue_response(call));
-}
-
-void get_session_backlog(ApiServer& api, const Call& call) {
-  admin::peek_backlog(api.context(), admin::BacklogOf::session, std::string(call.get("clientid")),
-                      call.get("limit"), call.now, queue_response(call));
-}
-
-void erase_queue_backlog(ApiServer& api, const Call& call) {
-  admin::purge_queue(api.context(), queue_named(call), call.now, queue_response(call));
-}
-
-void post_requeue(ApiServer& api, const Call& call) {
-  admin::requeue_dead_letters(api.context(), queue_named(call), call.now, queue_response(call));
+template <broker::BacklogAction Action, admin::BacklogOf Kind = admin::BacklogOf::queue>
+void backlog_route(ApiServer& api, const Call& call) {
+  if (call.params.contains("id") && call.get("id").empty()) return bad_request(call, "id: must not be empty");
+  const std::string words[] = {std::string(call.get(Kind == admin::BacklogOf::session ? "clientid" : "name")),
+                               std::string(call.get(Action == broker::BacklogAction::peek ? "limit" : "id")),
+                               std::string(call.get("page"))};
+  admin::ask_backlog(api.context(), admin::backlog_call(Action, Kind, words), call.now, queue_response(call));
 }
 
 constexpr Endpoint queue_route_rows[] = {
@@ -118,30 +112,32 @@ constexpr Endpoint queue_route_rows[] = {
     {.method = "GET",
      .path = "/queue/:name/messages",
      .name = "v5_peek_queue",
-     .help = "Show the first messages of a queue",
-     .run = get_queue_backlog,
+     .help = "List the messages of a queue",
+     .run = backlog_route<broker::BacklogAction::peek>,
      .data = "V5Backlog",
-     .query = backlog_limit,
+     .query = backlog_pages,
      .credentials = Credentials::administrator},
     {.method = "DELETE",
      .path = "/queue/:name/messages",
      .name = "v5_purge_queue",
      .help = "Discard the waiting messages of a queue",
-     .run = erase_queue_backlog,
-     .data = "V5Backlog"},
+     .run = backlog_route<broker::BacklogAction::purge>,
+     .data = "V5Backlog",
+     .query = backlog_letter},
     {.method = "POST",
      .path = "/queue/:name/requeue",
      .name = "v5_requeue_dead_letters",
      .help = "Return the dead letters of a queue to it",
-     .run = post_requeue,
-     .data = "V5Backlog"},
+     .run = backlog_route<broker::BacklogAction::requeue>,
+     .data = "V5Backlog",
+     .query = backlog_letter},
     {.method = "GET",
      .path = "/clients/:clientid/messages",
      .name = "v5_peek_session",
-     .help = "Show the first messages that wait for a client",
-     .run = get_session_backlog,
+     .help = "List the messages that wait for a client",
+     .run = backlog_route<broker::BacklogAction::peek, admin::BacklogOf::session>,
      .data = "V5Backlog",
-     .query = backlog_limit,
+     .query = backlog_pages,
      .credentials = Credentials::administrator},
 };
 

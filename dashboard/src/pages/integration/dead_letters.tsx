@@ -1,6 +1,7 @@
 // The dead letters of one sink.
 
 import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
 import { call, get, path, remove } from "../../api";
 import { count, moment } from "../../format";
 import { useText } from "../../i18n";
@@ -34,9 +35,11 @@ function Orders({ sink, total, record }: { sink: string; total: number; record?:
 
 export function DeadLetters({ sink, total }: { sink: string; total: number }) {
   const t = useText();
+  const [query, setQuery] = useState({ page: 1, limit: 20 });
   const letters = useQuery({
-    queryKey: ["sinks", sink, total],
-    queryFn: () => get<SinkDeadLetter[]>(path("sinks", sink, "dead_letters")),
+    queryKey: ["sinks", sink, total, query],
+    queryFn: () =>
+      get<SinkDeadLetter[]>(path("sinks", sink, "dead_letters"), { _page: query.page, _limit: query.limit }),
   });
   return (
     <>
@@ -46,6 +49,8 @@ export function DeadLetters({ sink, total }: { sink: string; total: number }) {
         label={t("sinks.deadLetters")}
         rows={letters.data?.data.map((letter, place) => ({ ...letter, place }))}
         error={letters.error}
+        meta={{ ...query, count: total }}
+        paging={{ ...query, set: (page, limit) => setQuery({ page, limit }) }}
         rowKey={(row) => `${row.id}/${row.place}`}
         columns={[
           {

@@ -1,8 +1,8 @@
-// The first messages of a queue, of its dead letters, or of a session.
+// The messages of a queue, of its dead letters, or of a session.
 
 import { Stack } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { callV5 } from "../../api";
 import { bytes, count, given, moment } from "../../format";
 import { useText } from "../../i18n";
@@ -19,12 +19,21 @@ function preview(base64: string): string {
   return payload.length > PREVIEW_BYTES ? `${text}…` : text;
 }
 
-/** `owner` is the API path of the queue or client, and `children` are the buttons that act on the backlog. */
-export function BacklogTable({ owner, children }: { owner: string; children?: ReactNode }) {
+/** `owner` is the API path of the queue or client, `children` act on the backlog, and `actions` on one message. */
+export function BacklogTable({
+  owner,
+  children,
+  actions,
+}: {
+  owner: string;
+  children?: ReactNode;
+  actions?: ((id: string) => ReactNode) | undefined;
+}) {
   const t = useText();
+  const [query, setQuery] = useState({ page: 1, limit: 20 });
   const { data, error } = useQuery({
-    queryKey: ["queues", owner],
-    queryFn: () => callV5<Backlog>("GET", `${owner}/messages`, { query: { limit: 20 } }),
+    queryKey: ["queues", owner, query],
+    queryFn: () => callV5<Backlog>("GET", `${owner}/messages`, { query }),
     refetchInterval: 2000,
   });
   return (
@@ -39,6 +48,8 @@ export function BacklogTable({ owner, children }: { owner: string; children?: Re
         label={t("queues.backlog")}
         rows={data?.messages}
         error={error}
+        meta={data && { ...query, count: data.count }}
+        paging={{ ...query, set: (page, limit) => setQuery({ page, limit }) }}
         rowKey={(_, index) => String(index)}
         columns={[
           { title: t("common.topic"), cell: (row) => <Mono>{row.topic}</Mono> },
@@ -55,6 +66,15 @@ export function BacklogTable({ owner, children }: { owner: string; children?: Re
                 <Tag>{t(row.inflight ? "queues.inflight" : "queues.waiting")}</Tag>
               ),
           },
+          ...(actions
+            ? [
+                {
+                  title: t("common.actions"),
+                  kind: "acts" as const,
+                  cell: (row: { id: string }) => actions(row.id),
+                },
+              ]
+            : []),
         ]}
       />
     </Stack>

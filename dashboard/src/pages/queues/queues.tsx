@@ -3,7 +3,7 @@ import { useState } from "react";
 import { type Answer, callV5, path } from "../../api";
 import { count, duration } from "../../format";
 import { useText } from "../../i18n";
-import { ConfirmButton, FormButton, Page, Tag, useAct } from "../../parts/basics";
+import { ActButton, ConfirmButton, FormButton, Page, Tag, useAct } from "../../parts/basics";
 import { Mono } from "../../parts/links";
 import { type Column, DataTable } from "../../parts/table";
 import type { Queue } from "../../types";
@@ -17,6 +17,18 @@ function BacklogButton({ queue, dead }: { queue: string; dead?: boolean }) {
   const { act } = useAct([["queues"]]);
   const name = dead ? `${queue}.dead` : queue;
   const owner = path("queue", name);
+  const actions = (id: string) => (
+    <div className="row actions">
+      <ActButton {...SMALL} onClick={() => act(() => callV5("POST", `${owner}/requeue`, { query: { id } }))}>
+        {t("queues.retry")}
+      </ActButton>
+      <ConfirmButton
+        label={t("common.delete")}
+        help={t("queues.dropHelp")}
+        onConfirm={() => act(() => callV5("DELETE", `${owner}/messages`, { query: { id } }))}
+      />
+    </div>
+  );
   return (
     <FormButton
       {...SMALL}
@@ -25,7 +37,7 @@ function BacklogButton({ queue, dead }: { queue: string; dead?: boolean }) {
       dialogSize="60rem"
     >
       {() => (
-        <BacklogTable owner={owner}>
+        <BacklogTable owner={owner} actions={dead ? actions : undefined}>
           {dead && (
             <ConfirmButton
               label={t("queues.requeue")}
