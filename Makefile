@@ -80,7 +80,8 @@ upgrade-test:
 rolling-upgrade-test: test-deps build
 	@earlier=$(if $(EARLIER_BIN),$(abspath $(EARLIER_BIN)),$$(tools/build_release.sh $(FROM))) && \
 	  export MESHMQ_EARLIER_BIN=$$earlier MESHMQ_BIN=$(abspath $(BIN)) && \
-	  python3 tests/e2e/test_upgrade.py && python3 tests/e2e/test_upgrade_sinks.py
+	  python3 tests/e2e/test_upgrade.py && python3 tests/e2e/test_upgrade_sinks.py && \
+	  python3 tests/e2e/test_upgrade_queues.py
 
 released-tests: test-deps
 	@$(CONFIGURE)
