@@ -143,9 +143,9 @@ void ask_sink_letters(ApiServer& api, const Call& call) {
     call.ok(lists ? admin::as_json((*letters)["messages"])
                   : Json::object({{"count", (*letters)["count"].integer()}}));
   };
-  const std::string words[] = {std::string(call.get("id")),
-                               std::string(call.get(lists ? "_limit" : "record")),
-                               std::string(call.get("_page"))};
+  const std::string_view limit = call.v5 ? "limit" : "_limit";
+  const std::string words[] = {std::string(call.get("id")), std::string(call.get(lists ? limit : "record")),
+                               std::string(call.get(call.v5 ? "page" : "_page"))};
   admin::ask_backlog(api.context(), admin::backlog_call(Action, admin::BacklogOf::sink, words), call.now,
                      answer);
 }
