@@ -83,8 +83,21 @@ def room_problem(path, target, layers, modules):
     return None
 
 
-def file_problems(path, layers, inner, modules):
-    for target in INCLUDE.findall((ROOT / path).read_text()):
+def compiled_as(path: pathlib.Path) -> pathlib.Path:
+    """A file of src/destinations belongs to the module that its name selects."""
+    if path.parts[:2] != ("src", "destinations"):
+        return path
+    module = {"writer": "sinks", "driver": "drivers"}.get(path.stem.split("_")[0], "rule/actions")
+    return pathlib.Path("src", module, f"{path.parent.name}:{path.name}")
+
+
+def file_problems(source, layers, inner, modules):
+    path = compiled_as(source)
+    for target in INCLUDE.findall((ROOT / source).read_text()):
+        included = pathlib.Path("src", target)
+        if included.match("src/destinations/*/*") and included.parent != source.parent:
+            yield f"{source}: includes {target}, which is private to its folder"
+        target = compiled_as(included).relative_to("src").as_posix()
         other = target.split("/")[0]
         if path.parts[0] == "sim":
             if layers.get(other, 0) > PURE_MAX:

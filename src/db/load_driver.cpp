@@ -17,7 +17,8 @@ std::string_view development_package(std::string_view name) {
   if (name == "pgsql") return "libpq-dev";
   if (name == "mysql") return "libmariadb-dev";
   if (name == "kafka") return "librdkafka-dev";
-  return name == "ldap" ? "libldap-dev" : "libmongoc-dev";
+  if (name == "mongo") return "libmongoc-dev";
+  return name == "ldap" ? "libldap-dev" : "its client library";
 }
 
 Result<const Driver*> open_library(const std::string& name) {

@@ -1,9 +1,9 @@
-# meshmq_driver(NAME PACKAGE): NAME.cpp as lib/meshmq/NAME.so beside bin/, if pkg-config knows the client library.
+# meshmq_driver(NAME SOURCE PACKAGE): SOURCE as lib/meshmq/NAME.so beside bin/, if pkg-config knows the client library.
 # Each is a component of its own, and so a Debian package of its own (cmake/Package.cmake).
 
 find_package(PkgConfig)
 
-function(meshmq_driver name package)
+function(meshmq_driver name source package)
   if(PKG_CONFIG_FOUND)
     pkg_check_modules(${name} QUIET IMPORTED_TARGET ${package})
   endif()
@@ -12,7 +12,7 @@ function(meshmq_driver name package)
     return()
   endif()
   set(target driver_${name})
-  add_library(${target} MODULE ${name}.cpp)
+  add_library(${target} MODULE ${CMAKE_CURRENT_LIST_DIR}/${source})
   target_link_libraries(${target} PRIVATE meshmq_driver_boundary PkgConfig::${name})
   target_link_options(${target} PRIVATE LINKER:-z,defs LINKER:--as-needed)
   set_target_properties(
@@ -23,18 +23,13 @@ function(meshmq_driver name package)
                CXX_VISIBILITY_PRESET hidden
                UNITY_BUILD OFF
                MESHMQ_COLD ON)
-  set_source_files_properties(${name}.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   add_dependencies(meshmq ${target})
   install(TARGETS ${target} LIBRARY DESTINATION lib/meshmq COMPONENT ${name})
   set_property(GLOBAL APPEND PROPERTY MESHMQ_DRIVERS ${name})
 endfunction()
 
-meshmq_driver(pgsql "libpq>=14")
-meshmq_driver(mysql "libmariadb;openssl")
-meshmq_driver(ldap "ldap;lber")
-meshmq_driver(mongo libmongoc-1.0)
-if(TARGET driver_mongo AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  # bson_t has its alignment on a typedef, which a template argument drops. The library allocates it aligned.
-  target_compile_options(driver_mongo PRIVATE -Wno-align-mismatch)
-endif()
-meshmq_driver(kafka rdkafka)
+meshmq_driver(ldap ldap.cpp "ldap;lber")
+file(GLOB of_destinations CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/destinations/*/driver.cmake)
+foreach(declaration ${of_destinations})
+  include(${declaration})
+endforeach()

@@ -8,3 +8,6 @@ meshmq_module(
 if(TARGET rule_test)
   target_compile_definitions(rule_test PRIVATE MESHMQ_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 endif()
+
+file(GLOB types CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/src/destinations/*/type*.cpp)
+target_sources(meshmq_rule PRIVATE ${types})

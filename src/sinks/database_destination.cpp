@@ -30,13 +30,12 @@ class BatchWriter {
  public:
   BatchWriter(BatchPtr batch, const rule::DatabaseKind& kind, Narrowing narrowing)
       : batch_(std::move(batch)), narrowing_(narrowing) {
-    const bool has_statements = &kind == &rule::pgsql_kind || &kind == &rule::mysql_kind;
     result.outcomes.assign(batch_->records.size(), rule::Outcome::retry);
     rows_.reserve(batch_->records.size());
     for (std::size_t i = 0; i < batch_->records.size(); ++i) {
       const rule::Record& record = batch_->records[i];
-      if (record.fields.size() < (has_statements ? 1 : 2) || !record.fields[0] ||
-          (!has_statements && record.fields[0] != kind.driver)) {
+      if (record.fields.size() < (kind.has_statements ? 1 : 2) || !record.fields[0] ||
+          (!kind.has_statements && record.fields[0] != kind.driver)) {
         reject_foreign(result, i);
         continue;
       }
@@ -211,21 +210,6 @@ class DatabaseDestination final : public Destination {
   const std::unique_ptr<db::Pool> pool_;  ///< last, so that its threads end first
 };
 
-db::Options database_options(const rule::Value& config, const rule::DatabaseKind& kind) {
-  db::Options options;
-  options.name = kind.driver;
-  options.user = "sink";
-  const auto servers = rule::parse_servers(config, kind.servers_param, kind.port);
-  for (const auto& server : servers.value_or(std::vector<rule::ServerAddress>()))
-    options.servers.push_back({server.host, server.port});
-  options.username = config["username"].text();
-  options.password = config["password"].text();
-  options.database = config["database"].text();
-  options.pool = static_cast<std::size_t>(config["pool_size"].integer());
-  options.timeout = Duration(config["request_timeout"].integer());
-  return options;
-}
-
 /// Also for drivers that read the files by themselves, whose errors would say less.
 Result<std::shared_ptr<const tls::Context>> load_tls(const rule::Value& config, PemFiles& files,
                                                      db::TlsOptions& out) {
@@ -244,6 +228,23 @@ Result<std::shared_ptr<const tls::Context>> load_tls(const rule::Value& config, 
   return loaded->context;
 }
 
+}  // namespace
+
+db::Options database_options(const rule::Value& config, const rule::DatabaseKind& kind) {
+  db::Options options;
+  options.name = kind.driver;
+  options.user = "sink";
+  const auto servers = rule::parse_servers(config, kind.servers_param, kind.port);
+  for (const auto& server : servers.value_or(std::vector<rule::ServerAddress>()))
+    options.servers.push_back({server.host, server.port});
+  options.username = config["username"].text();
+  options.password = config["password"].text();
+  options.database = config["database"].text();
+  options.pool = static_cast<std::size_t>(config["pool_size"].integer());
+  options.timeout = Duration(config["request_timeout"].integer());
+  return options;
+}
+
 Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKind& kind,
                                      db::Options options) {
   const auto driver = db::load_driver(options.name, kind.type);
@@ -254,49 +255,6 @@ Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKin
   return std::make_shared<DatabaseDestination>(
       setup, kind, std::move(files),
       std::make_unique<db::Pool>(**driver, std::move(options), *context, setup.host->log()));
-}
-
-}  // namespace
-
-Result<DestinationPtr> make_pgsql_destination(const Setup& setup) {
-  return make_database(setup, rule::pgsql_kind, database_options(setup.config, rule::pgsql_kind));
-}
-
-Result<DestinationPtr> make_mysql_destination(const Setup& setup) {
-  return make_database(setup, rule::mysql_kind, database_options(setup.config, rule::mysql_kind));
-}
-
-Result<DestinationPtr> make_redis_destination(const Setup& setup) {
-  db::Options options = database_options(setup.config, rule::redis_kind);
-  options.type = setup.config["redis_type"].text();
-  options.database = std::to_string(setup.config["database"].integer());
-  options.group = setup.config["sentinel"].text();
-  options.sentinel_password = setup.config["sentinel_password"].text();
-  return make_database(setup, rule::redis_kind, std::move(options));
-}
-
-Result<DestinationPtr> make_mongo_destination(const Setup& setup) {
-  db::Options options = database_options(setup.config, rule::mongo_kind);
-  options.group = setup.config["replica_set"].text();
-  options.type = options.group.empty() ? "single" : "rs";
-  options.mongo = {.auth_source = std::string(setup.config["auth_source"].text()),
-                   .connect_timeout = options.timeout,
-                   .heartbeat = std::chrono::seconds(10),
-                   .local_threshold = Duration(15)};
-  return make_database(setup, rule::mongo_kind, std::move(options));
-}
-
-Result<DestinationPtr> make_kafka_destination(const Setup& setup) {
-  db::Options options = database_options(setup.config, rule::kafka_kind);
-  options.properties = {{"client.id", setup.host->node()},
-                        {"compression.type", std::string(setup.config["compression"].text())},
-                        {"message.max.bytes", std::to_string(setup.config["max_message_bytes"].integer())}};
-  const std::string_view mechanism = setup.config["sasl_mechanism"].text();
-  if (mechanism != "none")
-    options.properties.emplace_back(
-        "sasl.mechanism",
-        mechanism == "plain" ? "PLAIN" : "SCRAM-SHA-" + std::string(mechanism.substr(mechanism.size() - 3)));
-  return make_database(setup, rule::kafka_kind, std::move(options));
 }
 
 }  // namespace meshmq::sinks

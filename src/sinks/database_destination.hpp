@@ -1,14 +1,15 @@
 #pragma once
 // The destinations that a database driver writes to, on the threads of a db::Pool.
 
+#include "db/options.hpp"
+#include "rule/actions/databases.hpp"
 #include "sinks/destination.hpp"
 
 namespace meshmq::sinks {
 
-Result<DestinationPtr> make_pgsql_destination(const Setup& setup);
-Result<DestinationPtr> make_mysql_destination(const Setup& setup);
-Result<DestinationPtr> make_redis_destination(const Setup& setup);
-Result<DestinationPtr> make_mongo_destination(const Setup& setup);
-Result<DestinationPtr> make_kafka_destination(const Setup& setup);
+/// From a config with rule::database_params().
+db::Options database_options(const rule::Value& config, const rule::DatabaseKind& kind);
+/// `kind` must outlive the destination.
+Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKind& kind, db::Options options);
 
 }  // namespace meshmq::sinks

@@ -13,6 +13,10 @@
 
 namespace meshmq::sinks {
 
+inline std::string_view field_of(const rule::Record& record, std::size_t index) {
+  return record.fields[index].value_or("");
+}
+
 /// How records become requests.
 class HttpProtocol {
  public:

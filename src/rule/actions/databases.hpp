@@ -4,7 +4,10 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
+#include "rule/actions/field_template.hpp"
+#include "rule/actions/params.hpp"
 #include "rule/contract/types.hpp"
 
 namespace meshmq::rule {
@@ -14,17 +17,24 @@ struct DatabaseKind {
   std::string_view driver{};
   std::string_view servers_param{};
   std::uint16_t port = 0;
+  bool has_statements = false;
 };
-inline constexpr DatabaseKind pgsql_kind{"backend_pgsql", "pgsql", "server", 5432};
-inline constexpr DatabaseKind mysql_kind{"backend_mysql", "mysql", "server", 3306};
-inline constexpr DatabaseKind redis_kind{"backend_redis", "redis", "server", 6379};
-inline constexpr DatabaseKind mongo_kind{"backend_mongo", "mongo", "server", 27017};
-inline constexpr DatabaseKind kafka_kind{"bridge_kafka", "kafka", "servers", 9092};
 
-ResourceType pgsql_type();
-ResourceType mysql_type();
-ResourceType redis_type();
-ResourceType mongo_type();
-ResourceType kafka_type();
+/// `own` follows the list of servers.
+std::vector<Param> database_params(const DatabaseKind& kind, std::string_view pool_size,
+                                   const std::vector<Param>& own);
+
+template <const DatabaseKind& Kind>
+Result<void> check_database(const Value& config) {
+  if (const auto servers = parse_servers(config, Kind.servers_param, Kind.port); !servers)
+    return tl::unexpected(servers.error());
+  return check_connection_params(config);
+}
+
+/// For a driver without statements: one field for each template.
+RecordFormatPtr words_format(const DatabaseKind& kind, std::vector<FieldTemplate> words);
+/// What SQL databases have in common. `connectors`: their names in EMQX 5.
+ResourceType sql_type(const DatabaseKind& kind, ActionType action,
+                      const std::vector<std::string_view>& connectors);
 
 }  // namespace meshmq::rule

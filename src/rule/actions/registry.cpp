@@ -3,17 +3,16 @@
 #include <algorithm>
 #include <vector>
 
-#include "rule/actions/databases.hpp"
-#include "rule/actions/influxdb.hpp"
-#include "rule/actions/mqtt_bridge.hpp"
-#include "rule/actions/web_hook.hpp"
+#include "destinations/list.hpp"
 
 namespace meshmq::rule {
 
+#define MESHMQ_DECLARE_TYPE(folder) ResourceType folder##_type();
+#define MESHMQ_MAKE_TYPE(folder) folder##_type(),
+MESHMQ_DESTINATIONS(MESHMQ_DECLARE_TYPE)
+
 std::span<const ResourceType> resource_types() {
-  static const std::vector<ResourceType> types = {mongo_type(),    mysql_type(),   pgsql_type(),
-                                                  redis_type(),    kafka_type(),   mqtt_bridge_type(),
-                                                  influxdb_type(), web_hook_type()};
+  static const std::vector<ResourceType> types = {MESHMQ_DESTINATIONS(MESHMQ_MAKE_TYPE)};
   return types;
 }
 

@@ -8,7 +8,7 @@
 
 namespace meshmq::rule {
 
-/// Sorted by name.
+/// In the order of destinations/list.hpp.
 std::span<const ResourceType> resource_types();
 /// nullptr if there is none.
 const ResourceType* find_resource_type(std::string_view name);

@@ -30,6 +30,8 @@ constexpr std::string_view own_members[] = {
 Value to_param(const Value& value, Field::Form form) {
   switch (form) {
     case Field::Form::same:
+    case Field::Form::no_effect:
+    case Field::Form::only_false:
       break;
     case Field::Form::millis:
       if (value.is_integer()) return fmt::format("{}ms", value.integer());
@@ -151,14 +153,16 @@ class Translator {
       const auto is_below = [&](const Field& other) { return other.path.starts_with(path + "."); };
       const auto field = std::ranges::find(fields, path, &Field::path);
       if (is_blank(member.value)) continue;
-      if (field != fields.end()) {
+      if (field != fields.end() && field->form != Field::Form::no_effect) {
+        if (field->form == Field::Form::only_false && to_boolean(member.value) != false)
+          refuse(path + ": only false is supported");
         if (!field->param.empty()) params.set(field->param, to_param(member.value, field->form));
       } else if (member.value.is_object() && std::ranges::any_of(fields, is_below)) {
         read_members(member.value, path + ".", fields, params);
-      } else if (has_no_effect(path)) {
+      } else if (field != fields.end() || has_no_effect(path)) {
         result_.warnings.push_back({fmt::format("{}.{}", path_, path), "has no effect"});
       } else {
-        refuse(path + ": unknown or unsupported member");
+        refuse(fmt::format("{}: unknown or unsupported member of the type {}", path, type_.name));
       }
     }
   }
@@ -169,7 +173,6 @@ class Translator {
       refuse("ssl.enable: expected true or false");
     if (!tls && !object_["url"].text().starts_with("https:")) object_.erase("ssl");
     if (object_["authentication"].text() == "none") object_.erase("authentication");
-    if (to_boolean(object_["srv_record"]) == false) object_.erase("srv_record");
     Value config = params_of(object_, type_.connector);
     if (type_.name == "kafka_producer" && config["server_name_indication"].text() == "auto")
       config.erase("server_name_indication");

@@ -1,34 +1,12 @@
 #pragma once
-// Which member of an EMQX 5 connector or action is which param. Both directions use these tables.
+// The EMQX 5 connector types of all destinations.
 
-#include <cstdint>
 #include <span>
 #include <string_view>
-#include <vector>
+
+#include "rule/contract/emqx5_mapping.hpp"
 
 namespace meshmq::rule::emqx5 {
-
-struct Field {
-  enum class Form : std::uint8_t {
-    same,
-    millis,    ///< a duration; a number without a unit is in milliseconds
-    verify,    ///< verify_peer, verify_none
-    pem,       ///< a path, or the file's text
-    protocol,  ///< v3, v4, v5
-  };
-  std::string_view path{};
-  std::string_view param{};
-  Form form = Form::same;
-  std::string_view default_json{};  ///< EMQX 5's default where ours differs
-};
-
-struct Type {
-  std::string_view name{};
-  std::string_view resource{};
-  std::string_view action{};
-  std::vector<Field> connector{};
-  std::vector<Field> parameters{};  ///< of an action
-};
 
 std::span<const Type> types();
 /// The type of `type:name`; nullptr if it is not supported.

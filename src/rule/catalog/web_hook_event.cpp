@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "rule/actions/web_hook.hpp"
+#include "rule/actions/http.hpp"
 #include "rule/catalog/action_types.hpp"
 #include "rule/catalog/params.hpp"
 #include "rule/sql/events.hpp"

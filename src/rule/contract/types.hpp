@@ -12,6 +12,7 @@
 #include "base/time.hpp"
 #include "mqtt/event.hpp"
 #include "rule/contract/definitions.hpp"
+#include "rule/contract/emqx5_mapping.hpp"
 #include "rule/contract/record.hpp"
 
 namespace meshmq::rule {
@@ -88,6 +89,7 @@ struct ResourceType {
   bool single_lane = false;  ///< it runs once in the cluster, so `lanes` is always 1
   /// Checks what the params alone cannot. nullptr: nothing.
   Result<void> (*check)(const Value& config) = nullptr;
+  std::vector<emqx5::Type> connectors{};  ///< the types of EMQX 5 that it stands for
 };
 
 }  // namespace meshmq::rule

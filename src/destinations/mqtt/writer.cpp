@@ -1,4 +1,4 @@
-#include "sinks/mqtt_destination.hpp"
+// Runs a bridge::Client on a socket.
 
 #include <fmt/format.h>
 
@@ -19,6 +19,7 @@
 #include "rule/sql/value.hpp"
 #include "sinks/broker_socket.hpp"
 #include "sinks/client_tls.hpp"
+#include "sinks/destination.hpp"
 #include "sinks/pem_files.hpp"
 
 namespace meshmq::sinks {

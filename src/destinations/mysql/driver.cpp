@@ -16,7 +16,7 @@
 #include <set>
 #include "db/driver.hpp"
 #include "db/mysql_statement.hpp"
-#include "drivers/mysql_tls.hpp"
+#include "destinations/mysql/driver_tls.hpp"
 
 /// The library exports this for plugins that watch its traffic, and installs no header for it.
 extern "C" int ma_pvio_register_callback(my_bool add, void (*)(int, MYSQL*, const unsigned char*, size_t));

@@ -1,4 +1,4 @@
-#include "rule/actions/influxdb.hpp"
+// The settings and records of InfluxDB.
 
 #include <fmt/format.h>
 
@@ -10,9 +10,10 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "destinations/influxdb/record.hpp"
 #include "rule/actions/field_template.hpp"
+#include "rule/actions/http.hpp"
 #include "rule/actions/params.hpp"
-#include "rule/actions/web_hook.hpp"
 #include "rule/sql/json.hpp"
 
 namespace meshmq::rule {
@@ -294,6 +295,21 @@ Result<void> check_influxdb(const Value& config) {
   return check_http_params(config);
 }
 
+emqx5::Type influxdb_connector_type() {
+  return {"influxdb",
+          "influxdb",
+          "data_to_influxdb",
+          emqx5::with_tls({{"server", "url"},
+                           {"parameters.database", "database"},
+                           {"parameters.username", "username"},
+                           {"parameters.password", "password"},
+                           {"parameters.bucket", "bucket"},
+                           {"parameters.org", "org"},
+                           {"parameters.token", "token"}},
+                          ""),
+          {{"write_syntax", "write_syntax"}, {"precision", "precision"}}};
+}
+
 }  // namespace
 
 ResourceType influxdb_type() {
@@ -329,7 +345,8 @@ ResourceType influxdb_type() {
           .description = "InfluxDB, or another server that accepts its line protocol over HTTP.",
           .params = std::move(params),
           .actions = {action},
-          .check = check_influxdb};
+          .check = check_influxdb,
+          .connectors = {influxdb_connector_type()}};
 }
 
 }  // namespace meshmq::rule

@@ -4,7 +4,7 @@
 
 #include <map>
 #include "db/driver.hpp"
-#include "drivers/mongo_stream.hpp"
+#include "destinations/mongo/driver_stream.hpp"
 
 namespace meshmq::db {
 

@@ -1,5 +1,5 @@
 #pragma once
-// The resource `web_hook` and its action `data_to_webserver`.
+// What the destinations and actions that send HTTP requests have in common.
 
 #include <cstddef>
 #include <cstdint>
@@ -9,13 +9,16 @@
 
 namespace meshmq::rule {
 
-ResourceType web_hook_type();
+bool is_ascii_control(char c);
+/// In lower case.
+std::string header_name(std::string_view name);
+Result<void> check_headers(const Value& headers);
 
 /// url, connect_timeout, pool_size, retry_statuses, and the timing and TLS settings.
 std::vector<Param> http_params(bool verify_by_default);
 Result<void> check_http_params(const Value& config);
 
-/// The fields of its records (docs/wire/records-v1.md).
+/// The fields of the records of webhooks (docs/wire/records-v1.md).
 namespace web_hook_record {
 
 enum Field : std::uint8_t { kind, method, path, headers, body, field_count };

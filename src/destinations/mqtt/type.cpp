@@ -1,11 +1,9 @@
-#include "rule/actions/mqtt_bridge.hpp"
+// The settings and records of MQTT bridges.
 
 #include <fmt/format.h>
 
-#include <fmt/ranges.h>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +11,7 @@
 #include "rule/actions/bridge_record.hpp"
 #include "rule/actions/bridge_settings.hpp"
 #include "rule/actions/field_template.hpp"
+#include "rule/actions/mqtt_bridge.hpp"
 #include "rule/actions/params.hpp"
 #include "rule/actions/republish.hpp"
 #include "rule/sql/json.hpp"
@@ -239,20 +238,33 @@ std::vector<Param> bridge_message_params() {
   };
 }
 
-}  // namespace
-
-Rule forwarding_rule(const std::string& resource, const std::vector<std::string>& filters) {
-  std::set<std::string> quoted;
-  for (const std::string& filter : filters)
-    quoted.insert(fmt::format("{0}{1}{0}", filter.find('"') == std::string::npos ? '"' : '\'', filter));
-  const Action action{.name = std::string(bridge_forward_action),
-                      .params = to_json(Value::object({{"$resource", resource}}))};
-  return {.id = "bridge:" + resource,
-          .sql = fmt::format("SELECT * FROM {}", fmt::join(quoted, ", ")),
-          .actions = {action}};
+emqx5::Type mqtt_connector_type() {
+  using Form = emqx5::Field::Form;
+  return {"mqtt",
+          "bridge_mqtt",
+          "data_to_mqtt_broker",
+          emqx5::with_tls({{"server", "address"},
+                           {"proto_ver", "proto_ver", Form::protocol},
+                           {"clientid_prefix", "clientid"},
+                           {"username", "username"},
+                           {"password", "password"},
+                           {"clean_start", "clean_start"},
+                           {"keepalive", "keepalive", Form::same, R"("160s")"},
+                           {"bridge_mode", "bridge_mode"},
+                           {"retry_interval", "retry_interval", Form::millis},
+                           {"reconnect_interval", "reconnect_interval", Form::millis, R"("15s")"},
+                           {"max_inflight", "max_inflight_size"},
+                           {"pool_size", "pool_size"}},
+                          "ssl"),
+          {{"topic", "forward_topic"},
+           {"qos", "qos", Form::same, "1"},
+           {"retain", "retain", Form::same, "false"},
+           {"payload", "payload_tmpl"}}};
 }
 
-ResourceType mqtt_bridge_type() {
+}  // namespace
+
+ResourceType mqtt_type() {
   using enum Param::Type;
   std::vector<Param> params = bridge_connection_params();
   add_tls_params(params, false);
@@ -279,7 +291,8 @@ ResourceType mqtt_bridge_type() {
           .actions = {std::move(publish), std::move(forward)},
           .defaults = {.lanes = 1},
           .single_lane = true,
-          .check = check_bridge};
+          .check = check_bridge,
+          .connectors = {mqtt_connector_type()}};
 }
 
 }  // namespace meshmq::rule

@@ -1,0 +1,1 @@
+meshmq_driver(kafka driver.cpp rdkafka)

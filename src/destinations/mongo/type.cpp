@@ -1,0 +1,68 @@
+// The settings and records of MongoDB.
+
+#include <utility>
+#include <vector>
+
+#include "destinations/mongo/kind.hpp"
+
+namespace meshmq::rule {
+
+namespace {
+
+Result<RecordFormatPtr> compile_mongo(const Value& params, const Value& /*config*/, Dialect dialect) {
+  const auto document = FieldTemplate::document(params["payload_tmpl"].text(), dialect, false);
+  if (!document.renders_json() && !document.source().is_placeholder())
+    return bad_param("payload_tmpl", "expected a JSON object, or a single placeholder");
+  std::vector<FieldTemplate> words = {
+      {params["collection"].text(), dialect}, document, {"${record_id}", dialect}};
+  return words_format(mongo_kind, std::move(words));
+}
+
+emqx5::Type mongo_connector_type() {
+  using Form = emqx5::Field::Form;
+  return {"mongodb",
+          "backend_mongo",
+          "data_to_mongo",
+          emqx5::with_tls({{"parameters.mongo_type", ""},
+                           {"parameters.server", "server"},
+                           {"parameters.servers", "server"},
+                           {"parameters.replica_set_name", "replica_set"},
+                           {"parameters.w_mode", "", Form::no_effect},
+                           {"parameters.r_mode", "", Form::no_effect},
+                           {"database", "database"},
+                           {"username", "username"},
+                           {"password", "password"},
+                           {"auth_source", "auth_source"},
+                           {"pool_size", "pool_size"},
+                           {"srv_record", "", Form::only_false},
+                           {"use_legacy_protocol", "", Form::no_effect},
+                           {"topology", "", Form::no_effect}},
+                          "ssl"),
+          {{"collection", "collection", Form::same, R"("mqtt")"}, {"payload_template", "payload_tmpl"}}};
+}
+
+}  // namespace
+
+ResourceType mongo_type() {
+  using enum Param::Type;
+  const std::vector<Param> own = {
+      {"database", string, "", "The database.", true},
+      {"replica_set", string, "", "The name of the replica set, if the servers form one."},
+      {"auth_source", string, R"("admin")", "The database that defines the user."}};
+  const ActionType action{
+      .name = "data_to_mongo",
+      .title = "Data to MongoDB",
+      .description = "Inserts a document for each result.",
+      .params = {{"collection", string, "", "A template.", true},
+                 {"payload_tmpl", string, R"("")", "A template. Default: all columns as JSON."}},
+      .compile = compile_mongo};
+  return {.name = mongo_kind.type,
+          .title = "MongoDB",
+          .description = "A MongoDB server, replica set or sharded cluster.",
+          .params = database_params(mongo_kind, "4", own),
+          .actions = {action},
+          .check = check_database<mongo_kind>,
+          .connectors = {mongo_connector_type()}};
+}
+
+}  // namespace meshmq::rule

@@ -1,0 +1,1 @@
+meshmq_driver(mysql driver.cpp "libmariadb;openssl")

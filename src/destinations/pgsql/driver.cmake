@@ -1,0 +1,1 @@
+meshmq_driver(pgsql driver.cpp "libpq>=14")

@@ -1,0 +1,17 @@
+// Connects a sink to the driver of Redis.
+
+#include "destinations/redis/kind.hpp"
+#include "sinks/database_destination.hpp"
+
+namespace meshmq::sinks {
+
+Result<DestinationPtr> make_redis_destination(const Setup& setup) {
+  db::Options options = database_options(setup.config, rule::redis_kind);
+  options.type = setup.config["redis_type"].text();
+  options.database = std::to_string(setup.config["database"].integer());
+  options.group = setup.config["sentinel"].text();
+  options.sentinel_password = setup.config["sentinel_password"].text();
+  return make_database(setup, rule::redis_kind, std::move(options));
+}
+
+}  // namespace meshmq::sinks
