@@ -108,9 +108,10 @@ def measure(row: Row, load: str, count: int, publish: Callable[[], object]) -> N
             break
     row.costs.setdefault(load, []).append((row.cpu() - before) / count * 1e6)
     if row.has_sink and isinstance(node, MeshNode):
-        shown = node.ctl("--json", "sinks", "show", "out")
-        if re.search(r'"(backlog|rejected|dropped)":\s*[1-9]|"written":\s*0', shown):
-            raise SystemExit(f"{row.name} has not delivered everything: {shown}")
+        # The size of the backlog is reported with a delay.
+        unfinished = re.compile(r'"(backlog|rejected|dropped)":\s*[1-9]|"written":\s*0')
+        ctl = node.ctl
+        wait_until(lambda: not unfinished.search(ctl("--json", "sinks", "show", "out")), f"the delivery of {row.name}")
 
 
 def start_servers(stack: contextlib.ExitStack, root: pathlib.Path) -> dict[str, str]:
