@@ -50,7 +50,8 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   meshmq_split_hot(node "(^|/)worker[^/]*$|^(forwarding|quotas|shared)/|^contract/envelope")
   meshmq_split_hot(cluster "^(forwarding|routing)/")
   meshmq_split_hot(mesh "^forward_socket")
-  meshmq_split_hot(rule "^(contract|sql|runtime)/|^language/(evaluator|interpreter)")
+  set(of_records "^actions/(field_template|record_values|sql_statement)|^catalog/corrections")
+  meshmq_split_hot(rule "^(contract|sql|runtime)/|^language/(evaluator|interpreter)|${of_records}")
   meshmq_optimize_less(1 meshmq_access meshmq_boost_json meshmq_db meshmq_server meshmq_sinks meshmq_tls)
   # These run once, or wait for an operator or the network.
   meshmq_optimize_less(g meshmq_admin meshmq_config meshmq_ctl meshmq_ctl_request meshmq_discovery

@@ -101,7 +101,11 @@ export const zhIntegration: Record<string, string> = {
   "Size of the backlog at which publishers are refused": "积压达到此大小时拒绝发布",
   "How long the backlog is kept while the destination rejects every record":
     "目标拒绝所有记录时，积压保留的时长",
-  "Size of the stored dead letters above which the oldest are dropped": "死信超过此大小时丢弃最早的记录",
+  "Size of the stored dead letters at which dead_letter_overflow applies": "死信达到此大小时按溢出策略处理",
+  "refuse: further rejected records stay in the backlog": "refuse：之后被拒绝的记录留在积压中",
+  "A template; records with the same value keep their order. Default: the client ID":
+    "模板；取值相同的记录保持顺序。默认：客户端 ID",
+  "Escape the values in a JSON payload, as sinks do.": "对 JSON 消息内容中的值进行转义。",
   "Age of the oldest waiting record that raises an alarm": "最早的记录等待超过此时间则告警",
   "Topic for rejected records; empty: $SYS/sinks/<id>/dead_letter":
     "被拒绝记录的主题；为空：$SYS/sinks/<id>/dead_letter",

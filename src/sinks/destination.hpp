@@ -72,7 +72,7 @@ class Destination {
   virtual void check(const std::string& /*statement*/, Tested done) { test(std::move(done)); }
   /// Calls `done` once, within a bounded time, possibly from within the call. A lane has one batch
   /// outstanding at most. After a record that is neither written, rejected nor skippable, the later ones
-  /// with its key must be `retry`.
+  /// with its rule::order_of() must be `retry`.
   virtual void write(BatchPtr batch, Written done) = 0;
 };
 using DestinationPtr = std::shared_ptr<Destination>;

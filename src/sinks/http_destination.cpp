@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/hash.hpp"
 #include "http/client.hpp"
 #include "net/io/clock.hpp"
 #include "rule/sql/value.hpp"
@@ -132,7 +133,7 @@ class HttpDestination final : public Destination {
       name.clear();
       protocol_->append_group(name, record);
       const bool shares = !name.empty();
-      if (!shares) name.append(1, '\0').append(record.key);
+      if (!shares) name.append(1, '\0').append(std::to_string(record.order.value_or(hash_bytes(record.key))));
       HttpSequencePtr& sequence = sequences[name];
       if (!sequence) {
         sequence = waiting_.emplace_back(std::make_shared<HttpSequence>(HttpSequence{job, shares}));
@@ -168,12 +169,19 @@ class HttpDestination final : public Destination {
       HttpJob& job = *sequence->job;
       if (job.abandoned || std::chrono::steady_clock::now() > job.deadline) {
         if (job.result.error.empty())
-          job.result.error = "the server is too slow for the backlog; raise pool_size";
+          job.result.error = fmt::format("the server is too slow for the backlog; {}", advice(*sequence));
         end_sequence(job);
         continue;
       }
       send_next(sequence);
     }
+  }
+
+  std::string_view advice(const HttpSequence& sequence) const {
+    if (running_ + 1 >= pool_size_) return "raise pool_size";
+    return sequence.shares_requests
+               ? "use more lanes, and an ordering_key that spreads the records over them"
+               : "records with one ordering_key are sent one at a time, so use a finer key or batches";
   }
 
   void send_next(const HttpSequencePtr& sequence) {

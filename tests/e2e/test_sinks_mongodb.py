@@ -53,6 +53,12 @@ class Delivery(SinkChecks, SceneTest):
         self.wait_stored([b"a", b"c"])
         wait_figure(self.node, "dead_letters", 4)
 
+    def test_rejects_two_objects_in_one_payload(self):
+        self.sink({"collection": "in1", "payload_tmpl": "${payload}"})
+        self.device.publish_all(GOOD, ['{"v": "a"}\n{"v": "b"}', '{"v": "c"} x', '{"v": "d"}\r\n\0'])
+        wait_figure(self.node, "dead_letters", 2)
+        self.wait_stored([b"d"])
+
 
 @needs_mongod
 class Mistakes(Situations, SceneTest):

@@ -68,6 +68,12 @@ class SinkBacklog(MixedCluster):
 
         eventually_equal(replayed, {b"rejected"}, "what has arrived")
 
+    def test_a_setting_that_an_older_member_cannot_read_is_refused(self):
+        node = self.cluster_of([BIN, EARLIER], {})[0]
+        config = '{"url": "http://127.0.0.1:1", "ordering_key": "${topic}"}'
+        refused = node.ctl("resources", "create", "web_hook", "-c", config, code=1)
+        self.assertRegex(refused.out + refused.err, "ordering_key: .* upgrade all members first")
+
     def test_survives_a_downgrade(self):
         self.roll(BIN, EARLIER)
 

@@ -10,6 +10,7 @@
 
 #include <fmt/ranges.h>
 #include "admin/commands/command.hpp"
+#include "admin/commands/rule_options.hpp"
 #include "admin/context/configuration.hpp"
 #include "admin/context/row.hpp"
 #include "admin/rules/views.hpp"
@@ -45,12 +46,19 @@ void list_bridges(Context& context, const Call& call) {
   gather_figures(context, {}, call.now, [call, names](const NodeAnswers& figures) {
     std::string text;
     std::vector<Json> rows;
+    std::vector<std::string> warnings;
     for (const std::string& name : names) {
-      const char* status = is_alive(sink_summary(name, figures)) ? "Running" : "Stopped";
+      const rule::Value sink = sink_summary(name, figures);
+      const std::string_view state = sink["state"].text();
+      // Scripts of EMQ X know only two statuses, and take `Stopped` for "not connected".
+      if (!is_alive(sink) && state != "stopped")
+        warnings.push_back(
+            format_row("bridge {} is enabled, and keeps trying to connect; see `sinks show {}`", name, name));
+      const char* status = is_alive(sink) ? "Running" : "Stopped";
       text += format_row("name: {}     status: {}\n", name, status);
-      rows.push_back(Json::object({{"name", name}, {"status", status}}));
+      rows.push_back(Json::object({{"name", name}, {"state", state}, {"status", status}}));
     }
-    call.answer(text, Json::array(rows));
+    with_warnings(call, warnings).answer(text, Json::array(rows));
   });
 }
 

@@ -246,6 +246,27 @@ void check_rule(Context& context, const std::string& id,
   check->finish_one();
 }
 
+void check_definitions(Context& context, const rule::Definitions& definitions,
+                       std::function<void(const std::vector<std::string>&)> done) {
+  const rule::Catalog& catalog = integration_of(context).catalog();
+  const auto check = std::make_shared<RuleCheck>(RuleCheck{std::move(done)});
+  for (const rule::Resource& resource : definitions.resources)
+    std::ranges::copy(rule::warnings_of(resource), std::back_inserter(check->warnings));
+  for (const rule::SharedAction& shared : definitions.actions) {
+    for (const std::string& id : catalog.rules_using(rule::DefinitionKind::action, shared.action.id)) {
+      const auto user = catalog.compile(catalog.rules.at(id));
+      if (!user) continue;
+      for (const std::string& warning : rule::warnings_of(**user))
+        check->warnings.push_back(fmt::format("rule {}: {}", id, warning));
+    }
+    // An action is usually saved before its first rule.
+    const auto alone = catalog.compile(
+        {.sql = R"(SELECT * FROM "#")", .dialect = rule::Dialect::v5, .actions = {shared.action}});
+    if (alone) check_statements(context, (*alone)->actions, check);
+  }
+  check->finish_one();
+}
+
 Result<void> store_definitions(Context& context, const rule::Definitions& definitions, Now now) {
   node::Integration& integration = integration_of(context);
   Result<void> outcome = check_together(integration.catalog(), definitions);

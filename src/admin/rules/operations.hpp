@@ -43,6 +43,10 @@ void discard_backlog(Context& context, const std::string& id, Now now,
 void check_rule(Context& context, const std::string& id,
                 std::function<void(const std::vector<std::string>&)> done);
 
+/// The same for resources and shared actions that have been stored, and for the rules that use those actions.
+void check_definitions(Context& context, const rule::Definitions& definitions,
+                       std::function<void(const std::vector<std::string>&)> done);
+
 /// Stores nothing unless all definitions pass their checks.
 Result<void> store_definitions(Context& context, const rule::Definitions& definitions, Now now);
 

@@ -96,6 +96,8 @@ class InfluxFormat final : public RecordFormat {
   InfluxFormat(std::vector<PointTemplate> points, std::int64_t unit_ns, Dialect dialect)
       : points_(std::move(points)), unit_ns_(unit_ns), dialect_(dialect) {}
 
+  bool reads_only_placeholders() const override { return true; }
+
   Result<mqtt::QoS> render(const ActionInput& input, RecordWriter& out) const override {
     constexpr std::size_t usual_bytes = 256;
     Rendering state{input};
@@ -299,7 +301,7 @@ emqx5::Type influxdb_connector_type() {
   return {"influxdb",
           "influxdb",
           "data_to_influxdb",
-          emqx5::with_tls({{"server", "url"},
+          emqx5::with_tls({{"server", "url", emqx5::Field::Form::same, R"("127.0.0.1:8086")"},
                            {"parameters.database", "database"},
                            {"parameters.username", "username"},
                            {"parameters.password", "password"},

@@ -92,9 +92,27 @@ struct Insert {
   bool has_record_id = false;  ///< as its _id, which makes a repetition harmless
 };
 
+/// bson_new_from_json() would accept an array, and ignore what follows the first object.
+Result<Document> document_of(std::string_view json) {
+  constexpr std::size_t document_bytes_max = (16 << 20) - 64;
+  const std::size_t start = json.find_first_not_of(" \t\r\n");
+  if (start == json.npos || json[start] != '{') return fail(Errc::malformed, "expected a JSON object");
+  json = json.substr(0, json.find_last_not_of(std::string_view(" \t\r\n\0", 5)) + 1);
+  const Owned<bson_json_reader_t, bson_json_reader_destroy> reader(bson_json_data_reader_new(true, 0));
+  bson_json_data_reader_ingest(reader.get(), reinterpret_cast<const std::uint8_t*>(json.data()), json.size());
+  Document document(bson_new());
+  bson_error_t error{0, 0, "incomplete JSON"};
+  if (bson_json_reader_read(reader.get(), document.get(), &error) != 1)
+    return fail(Errc::malformed, error.message);
+  if (document->len > document_bytes_max) return fail(Errc::malformed, "it exceeds 16 MB");
+  const Document further(bson_new());
+  if (bson_json_reader_read(reader.get(), further.get(), &error) != 0)
+    return fail(Errc::malformed, "text follows the JSON object");
+  return document;
+}
+
 /// Rejects a row of which no document can be made.
 std::optional<Insert> insert_of(Write& row) {
-  constexpr std::size_t document_bytes_max = (16 << 20) - 64;
   const std::string_view collection = row.values[collection_field].value_or("");
   if (row.values.size() != mongo_field_count || collection.empty() || collection.starts_with("system.") ||
       collection.find('$') != collection.npos ||
@@ -102,18 +120,12 @@ std::optional<Insert> insert_of(Write& row) {
     row.reject("not a valid collection name");
     return std::nullopt;
   }
-  const std::string_view json = row.values[document_field].value_or("");
-  const std::size_t start = json.find_first_not_of(" \t\r\n");
-  bson_error_t error{0, 0, "expected a JSON object"};
-  Insert insert{&row};
-  if (start != json.npos && json[start] == '{')
-    insert.document.reset(bson_new_from_json(reinterpret_cast<const std::uint8_t*>(json.data()),
-                                             static_cast<ssize_t>(json.size()), &error));
-  if (!insert.document || insert.document->len > document_bytes_max) {
-    row.reject(std::string("not a valid document: ") +
-               (insert.document ? "it exceeds 16 MB" : error.message));
+  auto document = document_of(row.values[document_field].value_or(""));
+  if (!document) {
+    row.reject("not a valid document: " + document.error().message);
     return std::nullopt;
   }
+  Insert insert{&row, std::move(*document)};
   const std::string_view id = row.values[id_field].value_or("");
   insert.has_record_id = !bson_has_field(insert.document.get(), "_id");
   if (insert.has_record_id)
@@ -128,9 +140,10 @@ std::optional<std::int64_t> number_at(const bson_t& document, const char* path) 
   return bson_iter_as_int64(&field);
 }
 
-/// BadValue, InvalidIdField, DocumentValidationFailure and DuplicateKey.
+/// BadValue, DollarPrefixedFieldName, InvalidIdField, DocumentValidationFailure, DuplicateKey, and a
+/// location that cannot be indexed.
 bool blames_document(std::int64_t code) {
-  return code == 2 || code == 53 || code == 121 || code == 11000;
+  return code == 2 || code == 52 || code == 53 || code == 121 || code == 11000 || code == 16755;
 }
 
 class MongoConnection final : public Connection {

@@ -140,6 +140,9 @@ class PublishFormat final : public RecordFormat {
     return written;
   }
   bool uses_message() const override { return true; }
+  bool reads_only_placeholders() const override {
+    return !payload_.is_all_columns() && !topic_.source().empty() && dialect_ == Dialect::v4;
+  }
 
  private:
   std::string mountpoint_;
@@ -251,7 +254,8 @@ emqx5::Type mqtt_connector_type() {
                            {"clean_start", "clean_start"},
                            {"keepalive", "keepalive", Form::same, R"("160s")"},
                            {"bridge_mode", "bridge_mode"},
-                           {"retry_interval", "retry_interval", Form::millis},
+                           {"retry_interval", "retry_interval", Form::millis, R"("15s")"},
+                           {"connect_timeout", "connect_timeout"},
                            {"reconnect_interval", "reconnect_interval", Form::millis, R"("15s")"},
                            {"max_inflight", "max_inflight_size"},
                            {"pool_size", "pool_size"}},

@@ -61,6 +61,8 @@ class WebHookFormat final : public RecordFormat {
 
   bool has_body() const { return method_ != "GET" && method_ != "DELETE"; }
 
+  bool reads_only_placeholders() const override { return !has_body() || !body_.is_all_columns(); }
+
   Result<mqtt::QoS> render(const ActionInput& input, RecordWriter& out) const override {
     std::string scratch;
     out.add(kind_);
@@ -113,7 +115,7 @@ emqx5::Type http_connector_type() {
           "web_hook",
           "data_to_webserver",
           emqx5::with_tls({{"url", "url"},
-                           {"headers", "headers"},
+                           {"headers", "headers", Form::same, R"({"accept":"application/json"})"},
                            {"pool_size", "pool_size"},
                            {"connect_timeout", "connect_timeout", Form::millis, R"("15s")"},
                            {"request_timeout", "request_timeout", Form::millis, R"("45s")"}},

@@ -56,6 +56,7 @@ enum class PeerFrame : std::uint8_t {
   replica_sums = 114,
   replica_unequal = 115,
   profile = 120,
+  backlog_sizes = 124,
 };
 
 /// The part of the control thread that receives a frame.
@@ -70,6 +71,7 @@ enum class FrameOwner : std::uint8_t {
   quarantine,
   replicas,
   store_limit,
+  sinks,
   profiles
 };
 
@@ -122,6 +124,7 @@ inline constexpr auto peer_frames = std::to_array<FrameRow>({
     {PeerFrame::replica_sums, FrameOwner::replicas},
     {PeerFrame::replica_unequal, FrameOwner::replicas},
     {PeerFrame::profile, FrameOwner::profiles},
+    {PeerFrame::backlog_sizes, FrameOwner::sinks},
 });
 
 /// Returns FrameOwner::nobody if the frame is empty or from a later version.

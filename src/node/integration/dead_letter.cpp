@@ -1,6 +1,5 @@
 #include "node/integration/dead_letter.hpp"
 
-#include "base/hash.hpp"
 #include "base/json.hpp"
 #include "broker/contract/lane_name.hpp"
 #include "rule/actions/field_template.hpp"
@@ -54,7 +53,7 @@ mqtt::MessagePtr make_dead_letter(const SetAside& rejected, std::uint64_t id, No
 mqtt::MessagePtr make_replayed(const mqtt::Message& letter, std::uint16_t lanes, std::uint64_t id, Now now) {
   std::string lane;
   broker::write_lane_name(lane, sink_of_lane(letter.topic()),
-                          static_cast<std::uint16_t>(hash_bytes(letter.publisher()) % lanes));
+                          static_cast<std::uint16_t>(rule::order_of(letter) % lanes));
   return requeued_record(letter, {.topic = lane, .created_at = now.wall, .id = id}, {}, {});
 }
 

@@ -24,7 +24,7 @@ class StoreLimit;
 struct IntegrationContext {
   const Config& config;
   ControlPorts& ports;
-  const cluster::Cluster& cluster;
+  cluster::Cluster& cluster;
   SharedTables& tables;
   SharedWriter& writer;
   const SessionDirectory& directory;

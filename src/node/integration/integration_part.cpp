@@ -13,6 +13,7 @@
 #include "node/integration/definition_table.hpp"
 #include "node/integration/rule_meters.hpp"
 #include "node/integration/sinks.hpp"
+#include "rule/catalog/older_versions.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::node {
@@ -82,6 +83,7 @@ class IntegrationPart::Implementation final : public Integration {
   void handle(const PresenceChanged& m, Now now);
   void connect(PresencePort& presence);
 
+  BacklogLimits& limits() { return sinks_.limits(); }
   void publish_changes(Now now);
   void tick(Now now);
 
@@ -110,6 +112,11 @@ Result<void> IntegrationPart::Implementation::store(const DefinitionTable::Name&
   if (Result<void> allowed = check_members(); !allowed) return allowed;
   if (Result<void> allowed = check_not_configured(name); !allowed) return allowed;
   if (Result<void> valid = catalog().check(definition); !valid) return valid;
+  if (const std::string older = sinks_.older_member(); !older.empty()) {
+    if (const std::string unknown = rule::unknown_to_0_2(definition); !unknown.empty())
+      return fail(Errc::unsupported,
+                  fmt::format("{}: {} does not support it; upgrade all members first", unknown, older));
+  }
   definitions_.store(name, encode(definition), now);
   publish_changes(now);
   return {};
@@ -271,6 +278,15 @@ void IntegrationPart::connect(PresencePort& presence) {
 }
 void IntegrationPart::handle(ToControlIntegration& m, Now now) {
   implementation_->dispatch(*m.report, now);
+}
+
+void IntegrationPart::frame(const std::string& node, std::string_view bytes, Now) {
+  implementation_->limits().receive(node, bytes);
+}
+
+void IntegrationPart::peer(const PeerEvent& event, Now) {
+  if (std::holds_alternative<PeerCame>(event.what)) implementation_->limits().report_again();
+  if (std::holds_alternative<PeerWent>(event.what)) implementation_->limits().forget(event.node);
 }
 
 void IntegrationPart::tick(Now now) {

@@ -20,6 +20,9 @@ class IntegrationPart final : public ControlPart {
   /// `presence` must outlive it.
   void connect(PresencePort& presence);
   void handle(ToControlIntegration& m, Now now);
+  FrameOwner frames() const override { return FrameOwner::sinks; }
+  void frame(const std::string& node, std::string_view bytes, Now now) override;
+  void peer(const PeerEvent& event, Now now) override;
   void tick(Now now) override;
   void write_rows(Now now) override;
   /// Rows of other nodes have just been applied, and their writer waits for them to be in effect.

@@ -1,7 +1,6 @@
 #include "node/integration/lane_triage.hpp"
 
 #include <algorithm>
-#include <string_view>
 #include <tuple>
 #include <unordered_set>
 
@@ -74,7 +73,7 @@ void LaneTriage::review(TimePoint now) {
     Failure& failure = *entry.failure;
     if (!failure.others_succeed_since && evidence_.success_began > failure.first)
       failure.others_succeed_since = now;
-    if (failure.first <= evidence_.general_failure) failure.parked = false;
+    if (failure.first <= evidence_.general_failure || evidence_.dead_letters_full) failure.parked = false;
     if (failure.parked && (failure.others_succeed_since || now >= failure.since + rejection_wait))
       set_aside(entry, now);
   }
@@ -111,10 +110,10 @@ void LaneTriage::choose_batch(const std::function<bool(const Entry&)>& fits) {
 }
 
 void LaneTriage::choose_bypass() {
-  std::unordered_set<std::string_view> blocked;
+  std::unordered_set<std::uint64_t> blocked;
   choose_batch([&](const Entry& entry) {
-    if (entry.is_suspect()) blocked.insert(entry.record->publisher());
-    return !entry.failure && !blocked.contains(entry.record->publisher());
+    if (entry.is_suspect()) blocked.insert(rule::order_of(*entry.record));
+    return !entry.failure && !blocked.contains(rule::order_of(*entry.record));
   });
 }
 
@@ -128,13 +127,13 @@ void LaneTriage::choose_probe(std::size_t oldest, TimePoint now) {
     tried = std::max(tried, i == oldest ? entries_[i].failure->first : entries_[i].failure->last);
   }
   const bool overtakes = may_overtake(entries_[oldest], now);
-  std::unordered_set<std::string_view> clients;
+  std::unordered_set<std::uint64_t> clients;
   std::tuple<std::uint64_t, std::uint64_t, bool> best;
   std::vector<std::size_t> candidates;
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     const Entry& entry = entries_[i];
     if (entry.is_parked()) continue;
-    const bool is_behind = !clients.insert(entry.record->publisher()).second;
+    const bool is_behind = !clients.insert(rule::order_of(*entry.record)).second;
     if (i == oldest || (is_behind && !overtakes)) continue;
     const std::tuple rank(action_tried[rule::action_key(*entry.record)],
                           entry.failure ? entry.failure->last : 0, is_behind);
@@ -171,7 +170,8 @@ void LaneTriage::settle(rule::BatchResult result, TimePoint now) {
     const bool is_explained = why != result.rejections.end() && why->index == i;
     if (outcome == rule::Outcome::written) {
       note_success(entry);
-    } else if (outcome != rule::Outcome::rejected && entry.record->qos() == mqtt::QoS::at_most_once) {
+    } else if ((outcome != rule::Outcome::rejected || evidence_.dead_letters_full) &&
+               entry.record->qos() == mqtt::QoS::at_most_once) {
       settled_.dropped.push_back(std::exchange(entry, {}).record);
     } else if (outcome != rule::Outcome::retry) {
       note_failure(entry, outcome, is_explained ? std::move(*why) : rule::BatchResult::Rejection{}, now);
@@ -198,12 +198,13 @@ void LaneTriage::note_failure(Entry& entry, rule::Outcome outcome, rule::BatchRe
   Failure& failure = *entry.failure;
   failure.outcome = outcome;
   failure.why = std::move(why);
-  failure.parked = is_first && counts_as_rejected(entry);
+  failure.parked = is_first && counts_as_rejected(entry) && !evidence_.dead_letters_full;
   if (is_first && ++evidence_.streak > SinkEvidence::streak_max) evidence_.general_failure = stamp;
   if (evidence_.streak > SinkEvidence::streak_max && outcome == rule::Outcome::rejected &&
       !evidence_.rejecting_since)
     evidence_.rejecting_since = now;
-  if (is_proven_bad(entry, now) || has_waited_enough(entry, now)) return set_aside(entry, now);
+  const bool has_room = !evidence_.dead_letters_full || has_fallbacks(*entry.record);
+  if (has_room && (is_proven_bad(entry, now) || has_waited_enough(entry, now))) return set_aside(entry, now);
   failure.last = stamp;
 }
 

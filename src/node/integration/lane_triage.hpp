@@ -25,6 +25,7 @@ struct SinkEvidence {
   rule::SinkOptions options{};
   /// Whether no correction can reach the record any more.
   std::function<bool(const mqtt::Message&)> is_orphan{};
+  bool dead_letters_full = false;  ///< failing records stay in their lanes, and are retried
 
   std::uint64_t clock = 0;
   std::uint64_t success = 0;                   ///< the stamp of the last written record
@@ -36,7 +37,8 @@ struct SinkEvidence {
   std::map<std::uint64_t, TimePoint> faulty_actions{};
 };
 
-/// The records that one lane has lent to its sink, and which of them to write next. Thread rule: one owner.
+/// The records that one lane has lent to its sink, and which of them to write next. A client stands for the
+/// records with one rule::order_of(). Thread rule: one owner.
 class LaneTriage {
  public:
   static constexpr Duration backoff_min{100};

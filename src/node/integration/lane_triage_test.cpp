@@ -195,5 +195,18 @@ TEST_F(LaneTriageTest, ASuccessAtTheStartOfAnOutageProvesNothing) {
   EXPECT_TRUE(triage.is_failing());
 }
 
+TEST_F(LaneTriageTest, WithoutRoomForDeadLettersARecordWaitsForItsCorrection) {
+  evidence.dead_letters_full = true;
+  queue(1);
+  queue(5, "b");
+  answer_up_to(1, rejected);
+  run(600);
+  EXPECT_EQ(arrived, range(2, 6));
+  answer_up_to(0, rejected);
+  run(2);
+  EXPECT_EQ(arrived.back(), 1U);
+  EXPECT_TRUE(dead.empty());
+}
+
 }  // namespace
 }  // namespace meshmq::node

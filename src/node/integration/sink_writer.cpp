@@ -35,6 +35,11 @@ void SinkWriter::restart(Now now) {
   for (auto& [name, lane] : lanes_) lane.triage.start_over();
 }
 
+void SinkWriter::set_dead_letters_full(bool full) {
+  if (!std::exchange(evidence_.dead_letters_full, full) || full) return;
+  for (auto& [name, lane] : lanes_) lane.triage.start_over();
+}
+
 bool SinkWriter::is_failing() const {
   return is_running() && (unreachable_ || std::ranges::any_of(lanes_, [](const auto& lane) {
                             return lane.second.triage.is_failing();
@@ -89,7 +94,7 @@ void SinkWriter::advance(const std::string& name, Lane& lane, Now now) {
 
 void SinkWriter::send(const std::string& lane, SinkWrite batch) {
   batch.lane = broker::index_of_lane(lane);
-  for (mqtt::MessagePtr& record : batch.records) record = context_.corrections.apply(status_.id, record);
+  context_.corrections.apply(status_.id, batch.records);
   const SinkWriteId id(++context_.last_write.value);
   context_.writes.emplace(id, lane);
   context_.port->write(id, status_.id, std::move(batch));
@@ -115,9 +120,10 @@ void SinkWriter::report_progress(const std::string& name, Lane& lane, Now now) {
   LaneTriage::Settled settled = lane.triage.take_settled();
   status_.retried += settled.retried;
   status_.dropped += settled.dropped.size();
-  for (const mqtt::MessagePtr& record : settled.written) count(*record, true);
+  count_written(settled.written);
   for (const SetAside& one : settled.set_aside) {
-    count(*one.record, false);
+    ++status_.rejected;
+    if (ActionCounters* of_action = counters_of(*one.record)) ++of_action->failed;
     if (now.mono < log_at_) continue;
     log_at_ = now.mono + std::chrono::minutes(1);
     context_.log.warning("sink '{}' rejected a record of client '{}': {}", status_.id,
@@ -131,11 +137,21 @@ void SinkWriter::report_progress(const std::string& name, Lane& lane, Now now) {
     context_.answer({name, lane.lease, std::move(finished), std::move(settled.set_aside), asks});
 }
 
-void SinkWriter::count(const mqtt::Message& message, bool written) {
-  ++(written ? status_.written : status_.rejected);
-  if (!record_.decode(message)) return;
-  ActionCounters& counters = context_.meters.action(record_.rule_id, record_.action_id);
-  ++(written ? counters.success : counters.failed);
+ActionCounters* SinkWriter::counters_of(const mqtt::Message& message) {
+  return record_.decode(message) ? &context_.meters.action(record_.rule_id, record_.action_id) : nullptr;
+}
+
+void SinkWriter::count_written(const std::vector<mqtt::MessagePtr>& records) {
+  status_.written += records.size();
+  std::string_view action;
+  ActionCounters* of_action = nullptr;
+  for (const mqtt::MessagePtr& record : records) {
+    if (of_action == nullptr || !record->payload().starts_with(action)) {
+      action = rule::action_prefix(*record);
+      of_action = counters_of(*record);
+    }
+    if (of_action != nullptr) ++of_action->success;
+  }
 }
 
 void SinkWriter::give_up(const std::string& lane) {

@@ -39,6 +39,7 @@ class SinkWriter {
   /// Connects to this resource, or disconnects and gives its batches back.
   void run(const rule::Resource* resource, Now now);
   void set_options(const rule::SinkOptions& options) { evidence_.options = options; }
+  void set_dead_letters_full(bool full);
   bool is_running() const { return resource_.has_value(); }
   bool is_failing() const;
   bool is_idle() const { return !is_running() && lanes_.empty(); }
@@ -67,7 +68,9 @@ class SinkWriter {
   void advance(const std::string& name, Lane& lane, Now now);
   void send(const std::string& lane, SinkWrite batch);
   void report_progress(const std::string& name, Lane& lane, Now now);
-  void count(const mqtt::Message& message, bool written);
+  /// nullptr if it is not a record.
+  ActionCounters* counters_of(const mqtt::Message& message);
+  void count_written(const std::vector<mqtt::MessagePtr>& records);
   void note_error(std::string error, Now now);
 
   SinkContext& context_;

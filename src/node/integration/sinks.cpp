@@ -25,6 +25,14 @@ constexpr Duration unused_lifetime = std::chrono::seconds(60);
 /// A single failed write or reconnect raises no alarm.
 constexpr Duration failure_grace = std::chrono::seconds(1);
 
+/// Dead letters and shared limits have no bit of their own, because they came in one version with queues.
+constexpr std::uint64_t feature_shared_limits = cluster::wire::feature_queues;
+
+/// The name under which BacklogLimits knows them.
+std::string dead_letters_of(std::string_view resource) {
+  return std::string(broker::resource_of_lane(dead_letter_lane(resource)));
+}
+
 ToWorkerIntegration wrapped(IntegrationCommand command) {
   return {std::make_shared<const IntegrationCommand>(std::move(command))};
 }
@@ -199,6 +207,7 @@ std::vector<SinkStatus> Sinks::statuses(Now now) const {
 // ---------------------------------------------------------------- time
 
 void Sinks::tick(Now now) {
+  measure_backlogs();
   if (writers_.empty() && lanes_.empty() && alarms_.empty()) return;
   if (active_ != (shared_.port != nullptr && context_.is_ready())) update(now);
   for (auto& [id, one] : writers_) one.tick(now);
@@ -260,14 +269,42 @@ void Sinks::end_unused_lanes(Now now) {
   unused_since_ = std::move(unused);
 }
 
-/// Each lane has an equal share of the bound, and accepts records again below nine tenths of it.
+std::string Sinks::older_member() const {
+  for (const std::string& node : context_.cluster.membership().others()) {
+    if (!context_.cluster.has_feature(node, feature_shared_limits)) return node;
+  }
+  return {};
+}
+
+void Sinks::measure_backlogs() {
+  BacklogLimits::ByName<BacklogLimits::Usage> backlogs;
+  for (const auto& [id, options] : definitions_.sinks()) {
+    backlogs[id].limit = options.backlog_bytes_max;
+    if (!options.drops_dead_letters) backlogs[dead_letters_of(id)].limit = options.dead_letter_bytes_max;
+  }
+  for (const auto& [lane, state] : lanes_) {
+    const auto backlog = backlogs.find(broker::resource_of_lane(lane));
+    if (backlog != backlogs.end()) backlog->second.bytes += state.bytes;
+  }
+  const std::optional<std::string> frame = limits_.update(backlogs);
+  if (!frame) return;
+  for (const std::string& node : context_.cluster.membership().others()) {
+    if (context_.cluster.has_feature(node, feature_shared_limits))
+      (void)context_.cluster.send_message(node, *frame);
+  }
+}
+
 void Sinks::limit_backlogs() {
+  for (auto& [id, one] : writers_) one.set_dead_letters_full(limits_.is_full(dead_letters_of(id)));
+  // Version 0.2 reports no sizes, and gives each lane an equal share.
+  const bool has_shares = context_.cluster.running(older_member());
   std::set<std::string> full;
   for (const auto& [lane, state] : lanes_) {
     const auto sink = definitions_.sinks().find(sink_of_lane(lane));
     if (sink == definitions_.sinks().end() || is_dead_letter_lane(lane)) continue;
     const std::uint64_t share = sink->second.backlog_bytes_max / sink->second.lanes;
-    if (state.bytes > (full_.contains(lane) ? share / 10 * 9 : share)) full.insert(lane);
+    const bool exceeds_share = state.bytes > (full_.contains(lane) ? share / 10 * 9 : share);
+    if (has_shares ? exceeds_share : limits_.is_full(sink->first)) full.insert(lane);
   }
   if (full == full_) return;
   full_ = std::move(full);
@@ -284,8 +321,11 @@ void Sinks::update_alarms(Now now) {
   for (const SinkStatus& status : statuses(now)) {
     if (status.dead_letters != 0) {
       raise(fmt::format("sink/{}/dead_letters", status.id),
-            fmt::format("sink {0} has {1} dead letters; see `meshmq_ctl sinks dead-letters {0}`", status.id,
-                        status.dead_letters));
+            fmt::format("sink {0} has {1} dead letters{2}; see `meshmq_ctl sinks dead-letters {0}`",
+                        status.id, status.dead_letters,
+                        limits_.is_full(dead_letters_of(status.id))
+                            ? "; max_dead_letter_bytes is reached, so rejected records stay in the backlog"
+                            : ""));
     }
     if (status.state == SinkState::undefined && status.backlog == 0) continue;
     const auto sink = definitions_.sinks().find(status.id);

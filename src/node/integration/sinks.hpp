@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "broker/contract/backlog.hpp"
+#include "node/integration/backlog_limits.hpp"
 #include "node/integration/definition_table.hpp"
 #include "node/integration/integration_context.hpp"
 #include "node/integration/sink_writer.hpp"
@@ -31,6 +32,9 @@ class Sinks {
   void update(Now now);
   void definitions_changed() { shared_.corrections.catalog_changed(); }
   void tick(Now now);
+  BacklogLimits& limits() { return limits_; }
+  /// A member that is not known to be newer than 0.2; empty if there is none.
+  std::string older_member() const;
 
   void set_port(SinkPort& port) { shared_.port = &port; }
   void written(SinkWriteId id, rule::BatchResult result, Now now);
@@ -50,6 +54,7 @@ class Sinks {
   void create_dead_letter_lanes();
   bool is_first_choice_for(const std::string& lane) const;
   void end_unused_lanes(Now now);
+  void measure_backlogs();
   void limit_backlogs();
   void update_alarms(Now now);
 
@@ -61,6 +66,7 @@ class Sinks {
   std::map<std::string, LaneState> lanes_;
   std::map<std::string, TimePoint> missing_since_;
   std::map<std::string, TimePoint> unused_since_;
+  BacklogLimits limits_;
   std::set<std::string> full_;  ///< lanes
   std::vector<std::string> told_failing_;
   std::map<std::string, TimePoint, std::less<>> failing_since_;

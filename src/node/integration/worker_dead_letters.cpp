@@ -19,6 +19,10 @@ std::size_t footprint_of_letters(const std::vector<mqtt::MessagePtr>& letters) {
   return bytes;
 }
 
+std::uint8_t next_generation(const SetAside& rejected) {
+  return static_cast<std::uint8_t>(rule::RecordNotes::of(*rejected.record).generation + 1);
+}
+
 }  // namespace
 
 void WorkerDeadLetters::store(const std::string& lane, const std::vector<SetAside>& rejected,
@@ -28,7 +32,9 @@ void WorkerDeadLetters::store(const std::string& lane, const std::vector<SetAsid
   rule::Record record;
   for (const SetAside& one : rejected) {
     records.push_back(one.record);
-    if (record.decode(*one.record) && rules_.run_fallbacks(record, sink_of_lane(lane), outputs)) continue;
+    if (record.decode(*one.record) &&
+        rules_.run_fallbacks(record, sink_of_lane(lane), outputs, next_generation(one)))
+      continue;
     outputs.push_back(make_dead_letter(one, worker_.broker.publishing().next_message_id(), now));
     announce(one, options, outputs, now);
     wanted_.insert(lane);
@@ -56,7 +62,7 @@ void WorkerDeadLetters::announce(const SetAside& rejected, const rule::SinkOptio
                                                      .id = worker_.broker.publishing().next_message_id()});
   outputs.push_back(made);
   (void)rules_.evaluate({.client = {.client_id = publisher}, .message = made.get(), .qos = made->qos()},
-                        resource, outputs);
+                        resource, outputs, next_generation(rejected));
 }
 
 bool WorkerDeadLetters::advance(const std::string& lane, const rule::SinkOptions* options, Now now) {
@@ -64,6 +70,7 @@ bool WorkerDeadLetters::advance(const std::string& lane, const rule::SinkOptions
 }
 
 bool WorkerDeadLetters::enforce_limit(const std::string& lane, const rule::SinkOptions& options, Now now) {
+  if (!options.drops_dead_letters) return false;
   broker::Lanes& lanes = worker_.broker.lanes();
   const std::size_t queued = lanes.backlog(lane)->bytes;
   if (queued + dead_letter_page.bytes <= options.dead_letter_bytes_max) return false;

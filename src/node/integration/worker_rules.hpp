@@ -30,6 +30,8 @@ class WorkerRules final : public broker::RulePort {
  public:
   /// How often one message may be republished in a row.
   static constexpr int hops_max = 16;
+  /// How often in a row a rejected record may cause further ones. Two sinks could feed each other for ever.
+  static constexpr std::uint8_t generations_max = 4;
   /// Of all that one message or event causes.
   static constexpr std::size_t outputs_max = 10'000;
   static constexpr std::size_t output_bytes_max = 64 * 1024 * 1024;
@@ -54,10 +56,12 @@ class WorkerRules final : public broker::RulePort {
   void predict(const mqtt::Event& event, broker::RuleOutputs& outputs) override;
   void dropped(const mqtt::Message& record) override;
 
-  /// For a message that came from a sink, which is never sent back to it.
-  bool evaluate(const mqtt::Event& event, std::string_view from_resource, broker::RuleOutputs& outputs);
+  /// For a message that came from a sink, which is never sent back to it. `generation`: see RecordNotes.
+  bool evaluate(const mqtt::Event& event, std::string_view from_resource, broker::RuleOutputs& outputs,
+                std::uint8_t generation = 0);
   /// False: the record's action has no fallbacks any more, or they all failed.
-  bool run_fallbacks(const rule::Record& record, std::string_view resource, broker::RuleOutputs& outputs);
+  bool run_fallbacks(const rule::Record& record, std::string_view resource, broker::RuleOutputs& outputs,
+                     std::uint8_t generation);
 
  private:
   struct Active {
@@ -89,7 +93,7 @@ class WorkerRules final : public broker::RulePort {
   void index(Active& active, bool add);
   void select(const mqtt::Event& event);
   void observe_births(const mqtt::Event& event);
-  void begin(std::string_view from_resource, broker::RuleOutputs& outputs);
+  void begin(std::string_view from_resource, broker::RuleOutputs& outputs, std::uint8_t generation);
   bool run_rules(const Step& step);
   void run_republished(std::string_view key);
   bool run_rule(Active& active, const Step& step);
@@ -128,6 +132,7 @@ class WorkerRules final : public broker::RulePort {
   // --- of the current evaluation
   broker::RuleOutputs* outputs_ = nullptr;
   std::string_view from_resource_;
+  std::uint8_t generation_ = 0;
   std::size_t output_count_ = 0;
   std::size_t output_bytes_ = 0;
   bool predicting_ = false;

@@ -8,6 +8,7 @@
 #include "broker/contract/lane_name.hpp"
 #include "broker/contract/topic_check.hpp"
 #include "node/integration/worker_rules.hpp"
+#include "rule/actions/ordering_key.hpp"
 #include "rule/sql/json.hpp"
 #include "topic/delayed_topic.hpp"
 
@@ -45,17 +46,19 @@ topic::ReservedPrefixes allowed_prefixes(const rule::CompiledRule& compiled, con
 
 }  // namespace
 
-void WorkerRules::begin(std::string_view from_resource, broker::RuleOutputs& outputs) {
+void WorkerRules::begin(std::string_view from_resource, broker::RuleOutputs& outputs,
+                        std::uint8_t generation) {
+  generation_ = generation;
   outputs_ = &outputs;
   from_resource_ = from_resource;
   output_count_ = output_bytes_ = 0;
 }
 
 bool WorkerRules::evaluate(const mqtt::Event& event, std::string_view from_resource,
-                           broker::RuleOutputs& outputs) {
+                           broker::RuleOutputs& outputs, std::uint8_t generation) {
   select(event);
-  if (selected_.empty()) return false;
-  begin(from_resource, outputs);
+  if (selected_.empty() || generation > generations_max) return false;
+  begin(from_resource, outputs, generation);
   Step step{.event = &event, .key = event.client.client_id};
   const bool is_message =
       event.kind == mqtt::EventKind::message_publish || event.kind == mqtt::EventKind::source_message;
@@ -76,13 +79,13 @@ void WorkerRules::predict(const mqtt::Event& event, broker::RuleOutputs& outputs
 }
 
 bool WorkerRules::run_fallbacks(const rule::Record& record, std::string_view resource,
-                                broker::RuleOutputs& outputs) {
+                                broker::RuleOutputs& outputs, std::uint8_t generation) {
   const auto found = rules_.find(record.rule_id);
-  if (found == rules_.end() || record.columns.empty()) return false;
+  if (found == rules_.end() || record.columns.empty() || generation > generations_max) return false;
   const rule::CompiledAction* action = find_action(found->second.rule->actions, record.action_id);
   const Result<rule::Value> columns = rule::parse_json(record.columns);
   if (action == nullptr || !columns) return false;
-  begin(resource, outputs);
+  begin(resource, outputs, generation);
   const Step step{.id = record.id, .key = record.key};
   bool handled = false;
   for (const rule::CompiledAction& fallback : action->fallbacks) {
@@ -123,9 +126,9 @@ bool WorkerRules::run_rule(Active& active, const Step& step) {
   if (!active.forwards || !compiled.statement->selects_all()) {
     // A prediction must not change the node's store; the evaluator's own takes its writes.
     rule::KvStore* const store = predicting_ ? nullptr : config_.rules.store.get();
-    results = evaluator_.run(
-        *compiled.statement, *step.event,
-        {config_.name, compiled.id, now_, &random_, store, &config_.rules.variables, &births_});
+    results = evaluator_.run(*compiled.statement, *step.event,
+                             {config_.name, compiled.id, now_, &random_, store, &config_.rules.variables,
+                              &births_, compiled.read_columns ? &*compiled.read_columns : nullptr});
   }
   RuleCounters& counted = counts(active);
   if (!results) counted.last_error = results.error().message;
@@ -185,12 +188,14 @@ std::uint32_t WorkerRules::next_nanos() {
 
 Result<void> WorkerRules::enqueue(const Active& active, const rule::CompiledAction& action,
                                   const rule::ActionInput& input, const Step& step) {
-  rule::RecordNotes notes;
+  rule::RecordNotes notes{.generation = generation_};
   if (has_several_results_) notes.nanos = next_nanos();
+  if (action.ordering_key) notes.order = action.ordering_key->of(input);
   const Result<mqtt::QoS> qos = renderer_.render(active.rule->id, action, input, notes);
   if (!qos) return tl::unexpected<Error>(qos.error());
-  broker::write_lane_name(lane_, action.resource,
-                          static_cast<std::uint16_t>(hash_bytes(step.key) % action.lanes));
+  broker::write_lane_name(
+      lane_, action.resource,
+      static_cast<std::uint16_t>(notes.order.value_or(hash_bytes(step.key)) % action.lanes));
   return add_output(mqtt::Message::make({.topic = lane_,
                                          .payload = renderer_.payload(),
                                          .properties = renderer_.properties(),

@@ -163,7 +163,11 @@ class BridgeCall {
     if (!applied) return call_.fail(Code::bad_request, applied.error().message);
     rule::Value warnings = rule::Value::list();
     for (const auto& note : made->warnings) warnings.push(fmt::format("{} {}", note.path, note.message));
-    answer(warnings);
+    admin::check_definitions(context_, made->definitions,
+                             [self = *this, warnings](const std::vector<std::string>& more) mutable {
+                               for (const std::string& warning : more) warnings.push(warning);
+                               self.answer(warnings);
+                             });
   }
 
   /// Stores the definitions, and removes those parts of the object that it no longer has.

@@ -18,9 +18,12 @@ const rule::Rule* rule_or_refuse(ApiServer& api, const Call& call) {
   return nullptr;
 }
 
-Json rule_json(const Call& call, const rule::Rule& shown) {
+Json rule_json(const Call& call, const rule::Rule& shown, const std::vector<std::string>& warnings = {}) {
   rule::Value object = rule::without_secrets(rule::emqx5::rule_object(shown), hidden_from(call));
   object.set("created_at", admin::format_rfc3339(shown.created_at));
+  rule::Value list = rule::Value::list();
+  for (const std::string& warning : warnings) list.push(warning);
+  if (!warnings.empty()) object.set("warnings", list);
   return admin::as_json(object);
 }
 
@@ -55,7 +58,9 @@ void store_rule(ApiServer& api, const Call& call, const rule::Value& request, co
   rule::assign_action_ids(*made);
   const auto stored = admin::integration_of(api.context()).put(*made, call.now);
   if (!stored) return call.fail(Code::bad_request, stored.error().message);
-  call.ok(rule_json(call, *made));
+  admin::check_rule(api.context(), made->id, [call, saved = *made](const std::vector<std::string>& warnings) {
+    call.ok(rule_json(call, saved, warnings));
+  });
 }
 
 void post_rule(ApiServer& api, const Call& call) {

@@ -16,6 +16,10 @@ class WordsFormat final : public RecordFormat {
   WordsFormat(std::string_view driver, std::vector<FieldTemplate> words)
       : driver_(driver), words_(std::move(words)) {}
 
+  bool reads_only_placeholders() const override {
+    return std::ranges::none_of(words_, &FieldTemplate::is_all_columns);
+  }
+
   Result<mqtt::QoS> render(const ActionInput& input, RecordWriter& out) const override {
     constexpr std::size_t usual_bytes = 512;
     std::string scratch;
@@ -32,17 +36,19 @@ class WordsFormat final : public RecordFormat {
   std::vector<FieldTemplate> words_;
 };
 
-emqx5::Type sql_connector_type(std::string_view name, std::string_view resource, std::string_view action) {
+emqx5::Type sql_connector_type(std::string_view name, std::string_view resource, std::string_view action,
+                               const SqlConnectors& defaults) {
+  using Form = emqx5::Field::Form;
   return {name,
           resource,
           action,
           emqx5::with_tls({{"server", "server"},
                            {"database", "database"},
-                           {"username", "username"},
+                           {"username", "username", Form::same, defaults.username},
                            {"password", "password"},
                            {"pool_size", "pool_size"}},
                           "ssl"),
-          {{"sql", "sql"}}};
+          {{"sql", "sql", Form::same, defaults.statement}}};
 }
 
 }  // namespace
@@ -66,8 +72,7 @@ RecordFormatPtr words_format(const DatabaseKind& kind, std::vector<FieldTemplate
   return std::make_shared<WordsFormat>(kind.driver, std::move(words));
 }
 
-ResourceType sql_type(const DatabaseKind& kind, ActionType action,
-                      const std::vector<std::string_view>& connectors) {
+ResourceType sql_type(const DatabaseKind& kind, ActionType action, const SqlConnectors& connectors) {
   action.description = "Runs a statement for each result.";
   action.params = {
       {"sql", Param::Type::string, "", "The statement. Each ${placeholder} is bound as a parameter.", true}};
@@ -76,8 +81,8 @@ ResourceType sql_type(const DatabaseKind& kind, ActionType action,
       .description = "An SQL database.",
       .params = database_params(kind, "4", {{"database", Param::Type::string, "", "The database.", true}}),
       .actions = {action}};
-  for (const std::string_view name : connectors)
-    type.connectors.push_back(sql_connector_type(name, kind.type, action.name));
+  for (const std::string_view name : connectors.names)
+    type.connectors.push_back(sql_connector_type(name, kind.type, action.name, connectors));
   return type;
 }
 

@@ -33,8 +33,14 @@ Result<void> check_database(const Value& config) {
 
 /// For a driver without statements: one field for each template.
 RecordFormatPtr words_format(const DatabaseKind& kind, std::vector<FieldTemplate> words);
-/// What SQL databases have in common. `connectors`: their names in EMQX 5.
-ResourceType sql_type(const DatabaseKind& kind, ActionType action,
-                      const std::vector<std::string_view>& connectors);
+
+/// The types of EMQX 5 that stand for an SQL database, and their defaults as JSON.
+struct SqlConnectors {
+  std::vector<std::string_view> names{};
+  std::string_view statement{};
+  std::string_view username{};
+};
+/// What SQL databases have in common.
+ResourceType sql_type(const DatabaseKind& kind, ActionType action, const SqlConnectors& connectors);
 
 }  // namespace meshmq::rule

@@ -81,6 +81,13 @@ FieldTemplate FieldTemplate::document(std::string_view text, Dialect dialect, bo
   return result;
 }
 
+bool FieldTemplate::has_quoted_placeholder() const {
+  for (std::size_t i = 0; i < in_string_.size(); ++i) {
+    if (in_string_[i] && template_.segments()[i].placeholder) return true;
+  }
+  return false;
+}
+
 void FieldTemplate::append_value(std::string& out, std::size_t segment, const Value& value) const {
   const bool in_json = !in_string_.empty();
   if (in_json && !in_string_[segment]) {

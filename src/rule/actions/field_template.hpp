@@ -35,6 +35,8 @@ class FieldTemplate {
   const Template& source() const { return template_; }
   bool is_all_columns() const { return all_columns_; }
   bool renders_json() const { return all_columns_ || !in_string_.empty(); }
+  /// Whether a placeholder stands inside a string of a JSON template.
+  bool has_quoted_placeholder() const;
   /// Appends to `out`. Fails at limits::result_bytes.
   Result<void> render(std::string& out, const ActionInput& input) const;
   /// Adds it as the next field of a record. `scratch` is overwritten.

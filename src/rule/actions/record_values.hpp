@@ -28,6 +28,7 @@ class RecordValues {
   RecordValues(const Value& params, Dialect dialect);
 
   std::span<const Template::Segment> placeholders() const { return placeholders_; }
+  bool needs_all() const { return needs_all_; }
 
   /// Appends RecordNotes::values for a record that has just been rendered from `columns`.
   void keep(const Value& columns, const RecordWriter& record, std::string& out) const;

@@ -25,7 +25,8 @@ enum RepublishParam : std::size_t {
   retain_param,
   user_properties_param,
   mqtt_properties_param,
-  direct_param
+  direct_param,
+  escape_param
 };
 
 ActionType republish_type(bool v5) {
@@ -53,7 +54,10 @@ ActionType republish_type(bool v5) {
                       .description = "Templates for MQTT 5 properties, such as Content-Type."},
                      {.name = "direct_dispatch",
                       .default_json = "false",
-                      .description = "If true, no rule sees the message."}}};
+                      .description = "If true, no rule sees the message."},
+                     {.name = "escape_json",
+                      .type = Param::Type::boolean,
+                      .description = "Escape the values in a JSON payload, as sinks do."}}};
 }
 
 std::optional<mqtt::QoS> qos_from(std::string_view text) {
@@ -224,7 +228,30 @@ Result<void> Republish::configure(const Value& params) {
   auto templates = property_templates(params.items()[mqtt_properties_param]);
   if (!templates) return tl::unexpected(std::move(templates.error()));
   properties_ = std::move(*templates);
+  return configure_escaping(text(escape_param), text(payload_param));
+}
+
+Result<void> Republish::configure_escaping(std::string_view setting, std::string_view payload) {
+  const auto escapes = setting.empty() ? std::optional(false) : flag_from(setting);
+  if (!escapes) return bad_republish("escape_json", setting, "true or false");
+  FieldTemplate document = FieldTemplate::document(payload, dialect_, true);
+  may_break_json_ = setting.empty() && document.has_quoted_placeholder();
+  if (!*escapes || payload.empty()) return {};
+  if (!document.renders_json())
+    return bad_republish("with escape_json, the payload", payload, "a JSON object or array");
+  escaped_payload_ = std::move(document);
   return {};
+}
+
+std::vector<Template::Segment> Republish::segments() const {
+  std::vector<Template::Segment> all;
+  const auto add = [&](const Template& one) {
+    all.insert(all.end(), one.segments().begin(), one.segments().end());
+  };
+  for (const Template* one : {&topic_, &payload_, &qos_, &retain_, &direct_, &user_properties_}) add(*one);
+  for (const auto& [id, value] : properties_) add(value);
+  if (payload_.empty()) add(Template::parse("${.}", dialect_));
+  return all;
 }
 
 Result<void> Republish::render(const ActionInput& input, Republished& out) const {
@@ -233,7 +260,9 @@ Result<void> Republish::render(const ActionInput& input, Republished& out) const
   if (auto rendered = topic_.render(out.topic, input.columns); !rendered) return rendered;
   if (auto checked = check_target_topic(out.topic); !checked) return checked;
   if (payload_.empty()) append_json(out.payload, input.columns);
-  if (auto rendered = payload_.render(out.payload, input.columns); !rendered) return rendered;
+  auto payload = escaped_payload_ ? escaped_payload_->render(out.payload, input)
+                                  : payload_.render(out.payload, input.columns);
+  if (!payload) return payload;
   if (auto rendered = render_flags(input, out); !rendered) return rendered;
   return render_properties(input, out);
 }

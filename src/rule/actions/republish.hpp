@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "base/result.hpp"
 #include "mqtt/message.hpp"
 #include "mqtt/properties.hpp"
+#include "rule/actions/field_template.hpp"
 #include "rule/contract/types.hpp"
 #include "rule/sql/template.hpp"
 #include "topic/reserved.hpp"
@@ -44,9 +46,14 @@ class Republish {
   Result<void> render(const ActionInput& input, Republished& out) const;
   /// Those that the topic's template names.
   topic::ReservedPrefixes reserved() const { return reserved_; }
+  /// Of all its templates. An empty payload appears as `${.}`.
+  std::vector<Template::Segment> segments() const;
+  /// It puts values into JSON strings, and escape_json has been left unset.
+  bool may_break_json() const { return may_break_json_; }
 
  private:
   Result<void> configure(const Value& params);
+  Result<void> configure_escaping(std::string_view setting, std::string_view payload);
   Result<void> render_flags(const ActionInput& input, Republished& out) const;
   Result<void> render_properties(const ActionInput& input, Republished& out) const;
 
@@ -54,6 +61,8 @@ class Republish {
   Template topic_;
   topic::ReservedPrefixes reserved_;
   Template payload_;
+  std::optional<FieldTemplate> escaped_payload_;
+  bool may_break_json_ = false;
   Template qos_;
   Template retain_;
   Template direct_;

@@ -23,6 +23,8 @@ class SqlFormat final : public RecordFormat {
         server_(server),
         dialect_(dialect) {}
 
+  bool reads_only_placeholders() const override { return true; }
+
   Result<mqtt::QoS> render(const ActionInput& input, RecordWriter& out) const override {
     std::string scratch;
     out.add(statement_);

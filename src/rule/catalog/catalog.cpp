@@ -11,12 +11,14 @@
 #include "base/printable.hpp"
 #include "rule/actions/bridge_settings.hpp"
 #include "rule/actions/mqtt_bridge.hpp"
+#include "rule/actions/ordering_key.hpp"
 #include "rule/actions/record_values.hpp"
 #include "rule/actions/registry.hpp"
 #include "rule/actions/republish.hpp"
 #include "rule/catalog/action_types.hpp"
 #include "rule/catalog/corrections.hpp"
 #include "rule/catalog/params.hpp"
+#include "rule/catalog/read_columns.hpp"
 #include "rule/sql/json.hpp"
 #include "rule/sql/statement.hpp"
 
@@ -148,6 +150,8 @@ struct ActionCompiler {
     const auto config = resolved_config(*found);
     if (!config) return tl::unexpected<Error>(config.error());
     out.lanes = static_cast<std::uint16_t>((*config)["lanes"].integer(1));
+    if (const std::string_view key = (*config)["ordering_key"].text(); !key.empty())
+      out.ordering_key = std::make_shared<const OrderingKey>(key);
     params.erase(resource_param);
     rename_payload_tmpl(params, *known.type);
     return resolve_params(params, known.type->params)
@@ -311,6 +315,7 @@ Result<CompiledRulePtr> Catalog::compile(const Rule& rule) const {
   if (auto added = compiler.add_all(named.actions, compiled.actions); !added)
     return tl::unexpected<Error>(added.error());
   complete_revisions(compiled);
+  compiled.read_columns = columns_read_by(compiled.actions);
   return std::make_shared<const CompiledRule>(std::move(compiled));
 }
 

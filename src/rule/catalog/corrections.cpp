@@ -97,19 +97,42 @@ void Corrections::catalog_changed() {
   rules_.clear();
 }
 
-mqtt::MessagePtr Corrections::apply(std::string_view resource, const mqtt::MessagePtr& message) {
-  const RecordNotes notes = RecordNotes::of(*message);
-  if (notes.revision.size() < 2 * fingerprint_bytes) return message;
+const CompiledAction* Corrections::corrector(std::string_view resource, const mqtt::Message& message,
+                                             std::string_view revision) {
+  if (revision.size() < 2 * fingerprint_bytes) return nullptr;
   const auto [known, is_new] =
-      successors_.try_emplace(hash_bytes(notes.revision, hash_bytes(resource, action_key(*message))));
-  if (is_new && record_.decode(*message)) {
-    const CompiledAction* action = successor(resource, notes.revision);
-    if (action != nullptr && !action->revision.starts_with(notes.revision.substr(0, 2 * fingerprint_bytes)))
+      successors_.try_emplace(hash_bytes(revision, hash_bytes(resource, action_key(message))));
+  if (is_new && record_.decode(message)) {
+    const CompiledAction* action = successor(resource, revision);
+    if (action != nullptr && !action->revision.starts_with(revision.substr(0, 2 * fingerprint_bytes)))
       known->second = action;
   }
-  if (known->second == nullptr || !record_.decode(*message)) return message;
-  const mqtt::MessagePtr corrected = render_again(*known->second, *message, notes);
+  return known->second;
+}
+
+mqtt::MessagePtr Corrections::apply(std::string_view resource, const mqtt::MessagePtr& message) {
+  const RecordNotes notes = RecordNotes::of(*message);
+  const CompiledAction* action = corrector(resource, *message, notes.revision);
+  if (action == nullptr || !record_.decode(*message)) return message;
+  const mqtt::MessagePtr corrected = render_again(*action, *message, notes);
   return corrected ? corrected : message;
+}
+
+void Corrections::apply(std::string_view resource, std::vector<mqtt::MessagePtr>& messages) {
+  // Of the last record that needed no change; its notes up to the end of the revision.
+  std::string_view action;
+  std::string_view notes;
+  for (mqtt::MessagePtr& message : messages) {
+    if (!action.empty() && message->properties().starts_with(notes) && message->payload().starts_with(action))
+      continue;
+    const std::string_view revision = RecordNotes::of(*message).revision;
+    if (corrector(resource, *message, revision) != nullptr) {
+      message = apply(resource, message);
+    } else if (!revision.empty()) {
+      action = action_prefix(*message);
+      notes = {message->properties().data(), revision.data() + revision.size()};
+    }
+  }
 }
 
 bool Corrections::is_orphan(std::string_view resource, const mqtt::Message& message) {

@@ -47,10 +47,15 @@ class Corrections {
   void catalog_changed();
   /// The record as it is to be sent to `resource` now.
   mqtt::MessagePtr apply(std::string_view resource, const mqtt::MessagePtr& message);
+  /// The same for a batch, in which a run of current records costs one lookup.
+  void apply(std::string_view resource, std::vector<mqtt::MessagePtr>& messages);
   /// Whether no action is left that could correct it.
   bool is_orphan(std::string_view resource, const mqtt::Message& message);
 
  private:
+  /// The changed action that is to render the record again, or nullptr.
+  const CompiledAction* corrector(std::string_view resource, const mqtt::Message& message,
+                                  std::string_view revision);
   std::vector<const CompiledAction*> actions_of(std::string_view rule_id, std::string_view resource);
   const CompiledAction* successor(std::string_view resource, std::string_view revision);
   mqtt::MessagePtr render_again(const CompiledAction& action, const mqtt::Message& message,

@@ -88,6 +88,15 @@ TEST_F(CorrectionsTest, ARecordWithoutIntactNotesIsSentAsItIs) {
   }
 }
 
+TEST_F(CorrectionsTest, ABatchMayMixRevisions) {
+  const mqtt::MessagePtr old = queued({"old"}, Value::object());
+  const mqtt::MessagePtr current = queued({"new"}, Value::object());
+  std::vector<mqtt::MessagePtr> batch = {current, old, old, current, old};
+  corrections.apply("web", batch);
+  for (const mqtt::MessagePtr& sent : batch) EXPECT_EQ(sent->payload(), current->payload());
+  EXPECT_EQ(batch[3], current);
+}
+
 TEST_F(CorrectionsTest, WarnsOfPlaceholdersThatAreNotSelected) {
   EXPECT_EQ(warnings_of(*define({"${temperature} ${topic} ${temp} ${record_id}"}, "SELECT payload.t AS temp"))
                 .size(),

@@ -378,8 +378,9 @@ Result<Emqx5Translation> translate(Section section, std::string_view id, const V
 
 Result<Rule> translate_rule(const Value& object, Rule base) {
   if (!object.is_object()) return fail(Errc::invalid_argument, "expected a JSON object");
-  constexpr std::string_view known[] = {"sql",  "actions",  "enable", "description", "id",
-                                        "name", "metadata", "from",   "created_at",  "last_modified_at"};
+  constexpr std::string_view known[] = {"sql",     "actions",  "enable", "description", "id",
+                                        "name",    "metadata", "from",   "created_at",  "last_modified_at",
+                                        "warnings"};
   Value renamed = Value::object();
   for (const Member& member : object.members()) {
     const std::string_view name = member.name();

@@ -51,6 +51,7 @@ constexpr auto members_without_effect = std::to_array<std::string_view>({"resour
                                                                          "partitions_limit",
                                                                          "kafka_header_value_encode_mode",
                                                                          "parameters.influxdb_type",
+                                                                         "undefined_vars_as_null",
                                                                          "tags"});
 
 constexpr Field source_table[] = {

@@ -11,6 +11,7 @@
 #include "base/edit_distance.hpp"
 #include "base/quantity.hpp"
 #include "base/text.hpp"
+#include "rule/actions/ordering_key.hpp"
 #include "rule/actions/registry.hpp"
 #include "rule/sql/json.hpp"
 #include "topic/filter.hpp"
@@ -169,11 +170,20 @@ class ResourceParams {
          {"reject_after", duration, keep(R"("{}s")", queue.reject_after.count() / 1000),
           "How long the backlog is kept while the destination rejects every record"},
          {"max_dead_letter_bytes", bytes, keep(R"("{}MB")", queue.dead_letter_bytes_max >> 20),
-          "Size of the stored dead letters above which the oldest are dropped"},
+          "Size of the stored dead letters at which dead_letter_overflow applies"},
+         {.name = "dead_letter_overflow",
+          .default_json = R"("refuse")",
+          .description = "refuse: further rejected records stay in the backlog",
+          .choices = {"refuse", "drop_oldest"}},
          {"dead_letter_topic",
           string,
           {},
           "Topic for rejected records; empty: $SYS/sinks/<id>/dead_letter"}});
+    if (!type.single_lane)
+      all.push_back({"ordering_key",
+                     string,
+                     {},
+                     "A template; records with the same value keep their order. Default: the client ID"});
   }
   template <class Number>
   std::string_view keep(std::string_view format, Number value) {
@@ -260,6 +270,9 @@ Result<SinkOptions> queue_options(const ResourceType& type, const Value& config)
   const std::string_view dead_letters = config["dead_letter_topic"].text();
   if (!dead_letters.empty() && !topic::is_valid_name(dead_letters))
     return fail(Errc::invalid_argument, "dead_letter_topic: expected a topic without wildcards");
+  if (const std::string_view key = config["ordering_key"].text();
+      !key.empty() && !OrderingKey(key).is_valid())
+    return fail(Errc::invalid_argument, "ordering_key: expected placeholders of columns, such as ${topic}");
   return SinkOptions{
       .lanes = static_cast<std::uint16_t>(config["lanes"].integer()),
       .batch_size = static_cast<std::size_t>(config["batch_size"].integer()),
@@ -268,7 +281,8 @@ Result<SinkOptions> queue_options(const ResourceType& type, const Value& config)
       .alarm_after = Duration(config["alarm_after"].integer()),
       .dead_letter_topic = std::string(dead_letters),
       .dead_letter_bytes_max = static_cast<std::uint64_t>(config["max_dead_letter_bytes"].integer()),
-      .reject_after = Duration(config["reject_after"].integer())};
+      .reject_after = Duration(config["reject_after"].integer()),
+      .drops_dead_letters = config["dead_letter_overflow"].text() == "drop_oldest"};
 }
 
 }  // namespace meshmq::rule

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@ namespace meshmq::rule {
 class RecordValues;
 class Republish;
 class Statement;
+class OrderingKey;
 
 struct CompiledAction {
   enum class Kind : std::uint8_t { nothing, console, republish, sink };
@@ -30,6 +32,7 @@ struct CompiledAction {
   /// The rest is set for sinks.
   std::shared_ptr<const RecordValues> values{};
   std::string revision{};  ///< identifies this version of the action: see rule::Corrections
+  std::shared_ptr<const OrderingKey> ordering_key{};  ///< nullptr: the client id
 };
 
 struct CompiledRule {
@@ -41,7 +44,8 @@ struct CompiledRule {
   std::vector<std::string> sources{};  ///< `FROM "$bridges/mqtt:name"` as `mqtt:name`
   std::vector<CompiledAction> actions{};
   bool stop_on_failure = false;
-  topic::ReservedPrefixes reserved{};  ///< those that begin a string of the statement
+  topic::ReservedPrefixes reserved{};                      ///< those that begin a string of the statement
+  std::optional<std::vector<std::string>> read_columns{};  ///< by its actions; nothing: all
 };
 using CompiledRulePtr = std::shared_ptr<const CompiledRule>;
 

@@ -9,7 +9,17 @@ namespace {
 
 constexpr std::uint8_t record_version = 1;
 
-enum class NoteTag : std::uint8_t { revision = 1, values, source, nanos, identity, error, description };
+enum class NoteTag : std::uint8_t {
+  revision = 1,
+  values,
+  source,
+  nanos,
+  identity,
+  error,
+  description,
+  order,
+  generation
+};
 
 constexpr std::pair<NoteTag, std::string_view RecordNotes::*> text_notes[] = {
     {NoteTag::revision, &RecordNotes::revision},
@@ -17,6 +27,38 @@ constexpr std::pair<NoteTag, std::string_view RecordNotes::*> text_notes[] = {
     {NoteTag::source, &RecordNotes::source},
     {NoteTag::error, &RecordNotes::error},
     {NoteTag::description, &RecordNotes::description}};
+
+void read_note(NoteTag tag, ByteReader note, RecordNotes& notes) {
+  switch (tag) {
+    case NoteTag::revision:
+      notes.revision = note.rest();
+      break;
+    case NoteTag::values:
+      notes.values = note.rest();
+      break;
+    case NoteTag::source:
+      notes.source = note.rest();
+      break;
+    case NoteTag::nanos:
+      notes.nanos = note.u32();
+      break;
+    case NoteTag::identity:
+      notes.identity = RecordNotes::Identity{note.u64(), note.time()};
+      break;
+    case NoteTag::error:
+      notes.error = note.rest();
+      break;
+    case NoteTag::description:
+      notes.description = note.rest();
+      break;
+    case NoteTag::generation:
+      notes.generation = note.u8();
+      break;
+    case NoteTag::order:
+      notes.order = note.u64();
+      break;
+  }
+}
 
 }  // namespace
 
@@ -26,11 +68,7 @@ RecordNotes RecordNotes::of(const mqtt::Message& message) {
     const auto tag = static_cast<NoteTag>(all.u8());
     ByteReader note(all.bytes(all.varint()));
     if (!all.ok()) return {};
-    if (tag == NoteTag::nanos) notes.nanos = note.u32();
-    if (tag == NoteTag::identity) notes.identity = Identity{note.u64(), note.time()};
-    for (const auto& [known, member] : text_notes) {
-      if (tag == known) notes.*member = note.rest();
-    }
+    read_note(tag, note, notes);
   }
   return notes;
 }
@@ -50,6 +88,14 @@ void RecordNotes::write(std::string& out) const {
     begin(NoteTag::nanos, sizeof(std::uint32_t));
     writer.u32(*nanos);
   }
+  if (generation != 0) {
+    begin(NoteTag::generation, 1);
+    writer.u8(generation);
+  }
+  if (order) {
+    begin(NoteTag::order, sizeof(std::uint64_t));
+    writer.u64(*order);
+  }
   if (identity) {
     begin(NoteTag::identity, 2 * sizeof(std::uint64_t));
     writer.u64(identity->id);
@@ -57,11 +103,20 @@ void RecordNotes::write(std::string& out) const {
   }
 }
 
-std::uint64_t action_key(const mqtt::Message& record) {
+std::uint64_t order_of(const mqtt::Message& record) {
+  return RecordNotes::of(record).order.value_or(hash_bytes(record.publisher()));
+}
+
+std::string_view action_prefix(const mqtt::Message& record) {
   ByteReader reader(record.payload());
-  (void)reader.u8();
-  const std::string_view rule_id = reader.bytes(reader.varint() - 1);
-  return hash_bytes(reader.bytes(reader.varint() - 1), hash_bytes(rule_id));
+  if (reader.u8() != record_version) return {};
+  (void)reader.bytes(reader.varint() - 1);
+  (void)reader.bytes(reader.varint() - 1);
+  return record.payload().substr(0, reader.ok() ? record.payload().size() - reader.rest().size() : 0);
+}
+
+std::uint64_t action_key(const mqtt::Message& record) {
+  return hash_bytes(action_prefix(record));
 }
 
 RecordWriter::RecordWriter(std::string& out, std::string_view rule_id, std::string_view action_id,
@@ -94,6 +149,7 @@ bool Record::decode(const mqtt::Message& message) {
   const RecordNotes notes = RecordNotes::of(message);
   id = notes.identity ? notes.identity->id : message.id();
   key = message.publisher();
+  order = notes.order;
   created_at = notes.identity ? notes.identity->created_at : message.created_at();
   nanos = static_cast<std::uint32_t>((notes.nanos ? *notes.nanos : id) % 1'000'000);
   rule_id = next().value_or("");

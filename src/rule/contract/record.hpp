@@ -48,13 +48,19 @@ struct RecordNotes {
   std::string_view source{};    ///< the QoS, retain flag and topic of the message that caused it
   std::optional<std::uint32_t> nanos{};
   std::optional<Identity> identity{};
-  std::string_view error{};        ///< of a dead letter
-  std::string_view description{};  ///< of a dead letter: BatchResult::Rejection::record
+  std::optional<std::uint64_t> order{};  ///< the hash of its ordering_key
+  std::uint8_t generation = 0;           ///< how many rejected records it descends from
+  std::string_view error{};              ///< of a dead letter
+  std::string_view description{};        ///< of a dead letter: BatchResult::Rejection::record
 
   static RecordNotes of(const mqtt::Message& message);
   void write(std::string& out) const;
 };
 
+/// Records with the same number share a lane, and are written in order. By default those of one client.
+std::uint64_t order_of(const mqtt::Message& record);
+/// The beginning of the payload, which names the rule and the action. Empty if the message is not a record.
+std::string_view action_prefix(const mqtt::Message& record);
 /// Equal for the records of one action.
 std::uint64_t action_key(const mqtt::Message& record);
 
@@ -62,7 +68,8 @@ std::uint64_t action_key(const mqtt::Message& record);
 /// borrow from the message.
 struct Record {
   std::uint64_t id = 0;    ///< the same for every attempt, so that the destination can deduplicate
-  std::string_view key{};  ///< the publisher's client id; records with one key are written in order
+  std::string_view key{};  ///< the publisher's client id
+  std::optional<std::uint64_t> order{};  ///< RecordNotes::order, which takes the place of `key` for ordering
   WallMillis created_at = 0;
   std::uint32_t nanos = 0;  ///< below a million; keeps apart the records of one millisecond
   std::string_view rule_id{};

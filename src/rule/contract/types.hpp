@@ -51,6 +51,8 @@ class RecordFormat {
   virtual Result<mqtt::QoS> render(const ActionInput& input, RecordWriter& out) const = 0;
   /// False if render() looks at the event alone. A plain `SELECT *` is then not evaluated.
   virtual bool uses_columns() const { return true; }
+  /// True if it reads no other columns than those that the placeholders in its params name.
+  virtual bool reads_only_placeholders() const { return false; }
   /// True if it writes a BridgeRecord that depends on the topic, QoS and retain flag of the event's message.
   virtual bool uses_message() const { return false; }
   /// The SQL that each record runs, if any.
@@ -77,6 +79,7 @@ struct SinkOptions {
   std::string dead_letter_topic{};  ///< dead_letter_topic; empty: `$SYS/sinks/<id>/dead_letter`
   std::uint64_t dead_letter_bytes_max = std::uint64_t{4} << 30;  ///< max_dead_letter_bytes
   Duration reject_after = std::chrono::minutes(5);               ///< reject_after
+  bool drops_dead_letters = false;                               ///< dead_letter_overflow = drop_oldest
 };
 
 struct ResourceType {

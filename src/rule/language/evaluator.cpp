@@ -13,6 +13,11 @@
 namespace meshmq::rule {
 namespace {
 
+bool shares_memory(const Value& a, const Value& b) {
+  const auto same = [](auto x, auto y) { return !x.empty() && x.data() == y.data() && x.size() == y.size(); };
+  return same(a.text(), b.text()) || same(a.items(), b.items()) || same(a.members(), b.members());
+}
+
 class QueryRun {
  public:
   QueryRun(const Query& query, Evaluation& evaluation, Input& input, const Environment& environment)
@@ -20,6 +25,7 @@ class QueryRun {
         evaluation_(evaluation),
         work_(evaluation.work),
         input_(input),
+        read_columns_(environment.read_columns),
         interpreter_(evaluation, input, environment, query.dialect) {}
 
   Evaluator::Results run() {
@@ -122,13 +128,30 @@ class QueryRun {
     if (evaluation_.results.size() == limits::results)
       work_.stop_at_limit("FOREACH", limits::results, "results");
     Value result = work_.object(evaluation_.selected);
-    if (work_.weigh(result, result_bytes_)) evaluation_.results.push_back(std::move(result));
+    if (evaluation_.results.empty() ? work_.weigh(result, result_bytes_) : weigh_further(result))
+      evaluation_.results.push_back(std::move(result));
+  }
+
+  /// A column that the results share takes its space once. Reading it takes time for each of them.
+  bool weigh_further(const Value& result) {
+    const auto before = evaluation_.results.back().members();
+    for (std::size_t i = 0; i < result.size(); ++i) {
+      const Member& column = result.members()[i];
+      result_bytes_ += column.name().size();
+      if (i >= before.size() || !shares_memory(column.value, before[i].value)) {
+        work_.weigh(column.value, result_bytes_);
+      } else if (read_columns_ == nullptr || std::ranges::count(*read_columns_, column.name()) != 0) {
+        work_.weigh(column.value);
+      }
+    }
+    return !work_.failed();
   }
 
   const Query& query_;
   Evaluation& evaluation_;
   Workspace& work_;
   Input& input_;
+  const std::vector<std::string>* read_columns_;
   Interpreter interpreter_;
   std::size_t result_bytes_ = 0;
 };

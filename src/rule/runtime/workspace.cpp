@@ -28,6 +28,10 @@ Value Workspace::stop_at_limit(std::string_view what, std::size_t limit, std::st
   return {};
 }
 
+void Workspace::stop_at_step_limit() {
+  stop_at_limit("the evaluation", limits::steps, "steps");
+}
+
 bool Workspace::has_room(std::size_t bytes) {
   if (bytes > limits::memory_bytes || arena_.used() + kept_bytes_ + bytes > limits::memory_bytes) {
     stop_at_limit("the evaluation", limits::memory_bytes >> 20, "MiB of memory");

@@ -37,7 +37,7 @@ class Workspace {
 
   bool spend(std::size_t steps) {
     steps_ += steps;
-    if (steps_ > limits::steps) stop_at_limit("the evaluation", limits::steps, "steps");
+    if (steps_ > limits::steps) stop_at_step_limit();
     return !failed();
   }
   /// Whether a value of this size may still be built.
@@ -71,6 +71,8 @@ class Workspace {
   };
 
   bool weigh(const Value& value, std::size_t& bytes, std::size_t depth);
+  /// Out of line, so that spend() is small enough to be inlined.
+  [[gnu::cold, gnu::noinline]] void stop_at_step_limit();
 
   Arena arena_;
   JsonReader reader_{arena_};

@@ -38,12 +38,14 @@ const TLS = [
 ];
 const BACKLOG = [
   "lanes",
+  "ordering_key",
   "batch_size",
   "batch_time",
   "max_backlog_bytes",
   "alarm_after",
   "reject_after",
   "max_dead_letter_bytes",
+  "dead_letter_overflow",
   "dead_letter_topic",
 ];
 
