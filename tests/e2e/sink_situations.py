@@ -1,10 +1,11 @@
-"""One table of operators' mistakes, which every kind of destination must survive."""
+"""The situations that every kind of destination must survive: mistakes in rules, and changes at the server."""
 
 import json
 
 from harness import eventually, eventually_equal
 from sink_checks import SinkChecks, numbered
 from sink_servers import BAD, GOOD, RULE
+from tcp_relay import Relay
 
 
 def figure(node, name):
@@ -71,3 +72,92 @@ class Situations(SinkScene):
         self.node.ctl("sinks", "replay", "out")
         self.wait_stored([b"rejected"])
         wait_figure(self.node, "dead_letters", 0)
+
+
+class ServerSituations(SinkScene):
+    """The sink writes through a proxy. Where the server has such a state, set_read_only() makes it refuse writes as a
+    standby does, and set_incompatible() gives it a schema that no record fits."""
+
+    address_key, settings, short_timeout, bulk_action = "server", {}, {"request_timeout": "1s"}, None
+
+    def setUp(self):
+        super().setUp()
+        self.relay = Relay(self.host, self.server.port)
+        self.addCleanup(self.relay.close)
+        self.sent = []
+
+    def config_for(self, port):
+        scheme = "http://" if self.address_key == "url" else ""
+        return {**self.server.config, **self.settings, self.address_key: f"{scheme}127.0.0.1:{port}"}
+
+    def begin(self, *action, **config):
+        """Leaves a connection that has been used."""
+        self.sink(*action, **self.config_for(self.relay.port), **config)
+        self.send(1)
+        wait_figure(self.node, "written", 1)
+
+    def send(self, count, padding=0):
+        payloads = numbered("x" * padding + f"n{len(self.sent)}-", count)
+        self.device.publish_all(GOOD, payloads)
+        self.sent += payloads
+
+    def send_as_backlog(self, *what):
+        self.node.ctl("resources", "update", "out", "-e", "false")
+        self.send(*what)
+        self.node.ctl("resources", "update", "out", "-e", "true")
+
+    def assert_all_arrive(self):
+        wait_figure(self.node, "written", len(self.sent))
+        eventually_equal(lambda: set(b" ".join(self.server.stored()).split()), set(self.sent), "what has arrived")
+        wait_figure(self.node, "state", "connected")
+
+    def outlast(self, set_state):
+        self.begin()
+        set_state(True)
+        try:
+            self.send_as_backlog(30)
+            self.wait_alarm(True)
+        finally:
+            set_state(False)
+        # If the server recovers within a batch, the few records before that look like bad ones.
+        eventually(lambda: figure(self.node, "written") + figure(self.node, "dead_letters") == 31, "an outcome", 60)
+        if rejected := figure(self.node, "rejected"):
+            self.assertLessEqual(rejected, 10)
+            self.node.ctl("sinks", "replay", "out")
+        self.assert_all_arrive()
+
+    def test_a_server_that_takes_no_writes_for_a_while(self):
+        self.outlast(self.set_read_only)
+
+    def test_a_schema_that_rejects_everything_for_a_while(self):
+        self.outlast(self.set_incompatible)
+
+    def test_a_corrected_address_reaches_the_backlog(self):
+        self.sink(**self.config_for(1), **self.short_timeout)
+        self.send(30)
+        wait_figure(self.node, "state", "failing")
+        self.node.ctl("resources", "update", "out", "-c", json.dumps(self.config_for(self.relay.port)))
+        self.wait_stored(self.sent)
+
+    def test_a_proxy_closes_idle_connections_and_loses_a_response(self):
+        self.begin()
+        self.relay.disconnect()
+        self.send(10)
+        self.assert_all_arrive()
+        self.relay.loses_responses = True
+        self.send(10)
+        eventually(lambda: self.relay.lost, "a lost response")
+        self.relay.loses_responses = False
+        self.assert_all_arrive()
+
+    def test_an_uplink_that_is_too_slow_for_a_whole_batch(self):
+        self.begin(self.bulk_action, **self.short_timeout)
+        self.relay.bytes_per_second = 100_000
+        self.send_as_backlog(130, 1000)
+        self.assert_all_arrive()
+
+    def test_a_backlog_takes_few_round_trips(self):
+        self.begin(self.bulk_action)
+        self.send_as_backlog(400)
+        self.assert_all_arrive()
+        self.assertLess(self.relay.round_trips, 100)
