@@ -63,7 +63,7 @@ class DeadLetters(SceneTest):
 
     def test_the_oldest_are_dropped_at_the_limit_and_the_rest_outlive_the_resource(self):
         node = self.scene.node().start()
-        self.begin(node, ["x" * 20_000] * 10, max_dead_letter_bytes="64KB", dead_letter_overflow="drop_oldest")
+        self.begin(node, ["x" * 20_000] * 10, max_dead_letter_bytes="64KB")
         wait_figure(node, "dropped", 7)
         node.ctl("rules", "delete", "out")
         node.ctl("resources", "delete", "out")

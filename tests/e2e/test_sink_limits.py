@@ -37,7 +37,8 @@ class Sinks(SceneTest):
     def test_at_the_limit_of_dead_letters_records_stay_in_the_backlog(self):
         node = self.scene.node().start()
         self.server.answer = lambda request: 422 if request.body.startswith(b"bad") else 200
-        create_sink(node, self.server, max_dead_letter_bytes="64KB", reject_after="0s", lanes=1)
+        limit = {"max_dead_letter_bytes": "64KB", "dead_letter_overflow": "refuse"}
+        create_sink(node, self.server, **limit, reject_after="0s", lanes=1)
         device, large = node.client("device"), numbered("bad" * 12_000, 2)
         device.publish_all(GOOD, large)
         eventually(lambda: "max_dead_letter_bytes" in node.ctl("alarms", "list", "activated").out, "the alarm")

@@ -172,7 +172,7 @@ class ResourceParams {
          {"max_dead_letter_bytes", bytes, keep(R"("{}MB")", queue.dead_letter_bytes_max >> 20),
           "Size of the stored dead letters at which dead_letter_overflow applies"},
          {.name = "dead_letter_overflow",
-          .default_json = R"("refuse")",
+          .default_json = R"("drop_oldest")",
           .description = "refuse: further rejected records stay in the backlog",
           .choices = {"refuse", "drop_oldest"}},
          {"dead_letter_topic",

@@ -79,7 +79,7 @@ struct SinkOptions {
   std::string dead_letter_topic{};  ///< dead_letter_topic; empty: `$SYS/sinks/<id>/dead_letter`
   std::uint64_t dead_letter_bytes_max = std::uint64_t{4} << 30;  ///< max_dead_letter_bytes
   Duration reject_after = std::chrono::minutes(5);               ///< reject_after
-  bool drops_dead_letters = false;                               ///< dead_letter_overflow = drop_oldest
+  bool drops_dead_letters = true;                                ///< dead_letter_overflow = drop_oldest
 };
 
 struct ResourceType {
