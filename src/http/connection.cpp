@@ -1,11 +1,14 @@
 #include "http/connection.hpp"
 
+#include <array>
+#include <bit>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
 #include <boost/beast/websocket/rfc6455.hpp>
 #include <ctime>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <utility>
 
@@ -48,9 +51,11 @@ class StreamConnection final : public Connection, public std::enable_shared_from
   Request current_request();
   void hand_over(Request request, bool keep_alive);
   void watch_client(std::shared_ptr<std::atomic<bool>> abandoned);
+  void probe();
   bool upgrade(const Request& request);
   void refuse(const error_code& error);
   void answer(Response response, bool keep_alive);
+  void write_message(const BodyStream& rest, bool keep_alive);
   void write_rest(BodyStream rest, bool keep_alive);
   /// After the last answer.
   void finish();
@@ -63,6 +68,12 @@ class StreamConnection final : public Connection, public std::enable_shared_from
   std::optional<boost::beast::http::request_parser<boost::beast::http::buffer_body>> piece_parser_;
   std::string piece_;
   std::optional<BeastResponse> message_;
+  std::string header_;                          ///< of `message_`, as it is sent
+  std::shared_ptr<std::atomic<bool>> watched_;  ///< of the request that awaits its response
+  unsigned seconds_half_closed_ = 0;
+  std::size_t sent_early_ = 0;  ///< bytes of the response
+  bool probing_ = false;
+  std::function<void()> after_probe_;
   std::string peer_;
   bool head_ = false;  ///< the request was HEAD: the answer has no body
 };
@@ -162,21 +173,42 @@ void StreamConnection::read_piece(BodyPiece done) {
       });
 }
 
-/// Polls, so that a client which only shuts down its sending side still gets a quick response.
 void StreamConnection::watch_client(std::shared_ptr<std::atomic<bool>> abandoned) {
   watch_.expires_after(std::chrono::seconds(1));
   watch_.async_wait([weak = weak_from_this(), abandoned = std::move(abandoned)](error_code error) {
     const auto self = weak.lock();
-    if (error || !self) return;
+    if (error || !self || self->watched_ != abandoned) return;
     pollfd state{self->tcp().socket().native_handle(), POLLRDHUP, 0};
-    *abandoned = state.fd < 0 || ::poll(&state, 1, 0) > 0;
-    if (!*abandoned) self->watch_client(abandoned);
+    const bool input_ended = ::poll(&state, 1, 0) > 0;
+    *abandoned = state.fd < 0 || (state.revents & (POLLERR | POLLHUP)) != 0;
+    if (*abandoned) return;
+    if (input_ended) self->probe();
+    self->watch_client(abandoned);
   });
+}
+
+/// A client that has only shut down its sending side looks like one that has closed, until it is sent
+/// something: the latter resets the connection. So the first bytes of the response are sent early, one by one
+/// at doubling intervals.
+void StreamConnection::probe() {
+  constexpr std::string_view start_of_every_response = "HTTP/1.1 ";
+  if (probing_ || sent_early_ == start_of_every_response.size() ||
+      !std::has_single_bit(++seconds_half_closed_))
+    return;
+  probing_ = true;
+  limit_time();
+  boost::asio::async_write(stream_, boost::asio::buffer(&start_of_every_response[sent_early_++], 1),
+                           [this, self = shared_from_this()](error_code error, std::size_t) {
+                             probing_ = false;
+                             if (error) close();
+                             if (after_probe_) std::exchange(after_probe_, nullptr)();
+                           });
 }
 
 void StreamConnection::hand_over(Request request, bool keep_alive) {
   const auto abandoned = std::make_shared<std::atomic<bool>>(false);
-  request.abandoned = abandoned;
+  request.abandoned = watched_ = abandoned;
+  seconds_half_closed_ = 0;
   watch_client(abandoned);
   setup_.handler(std::move(request), [self = shared_from_this(), keep_alive](Response response) mutable {
     // The first answer counts; the connection lives until it has come.
@@ -196,14 +228,25 @@ bool StreamConnection::upgrade(const Request& request) {
 
 void StreamConnection::answer(Response response, bool keep_alive) {
   watch_.cancel();
+  watched_.reset();
   const BodyStream rest = head_ ? nullptr : response.stream;
   message_.emplace(make_answer(std::move(response), keep_alive, head_));
   message_->set(boost::beast::http::field::date, date_of(std::time(nullptr)));
+  if (!probing_) return write_message(rest, keep_alive);
+  after_probe_ = [this, rest, keep_alive] { write_message(rest, keep_alive); };
+}
+
+void StreamConnection::write_message(const BodyStream& rest, bool keep_alive) {
+  std::ostringstream header;
+  header << message_->base();
+  header_ = header.str().substr(std::exchange(sent_early_, 0));
   limit_time();
-  boost::beast::http::async_write(
-      stream_, *message_, [self = shared_from_this(), rest, keep_alive](error_code error, std::size_t) {
-        if (!error) self->write_rest(rest, keep_alive);
-      });
+  const std::array<boost::asio::const_buffer, 2> buffers{boost::asio::buffer(header_),
+                                                         boost::asio::buffer(message_->body())};
+  boost::asio::async_write(stream_, buffers,
+                           [self = shared_from_this(), rest, keep_alive](error_code error, std::size_t) {
+                             if (!error) self->write_rest(rest, keep_alive);
+                           });
 }
 
 void StreamConnection::write_rest(BodyStream rest, bool keep_alive) {

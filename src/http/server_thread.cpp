@@ -31,14 +31,6 @@ struct LoopSide {
   void post(Work work) const {
     if (!loops->stopped) boost::asio::post(is_server ? loops->server : loops->owner, std::move(work));
   }
-  /// Lets this side's loop poll its sockets that many times first.
-  template <class Work>
-  void post_after(int iterations, Work work) const {
-    if (iterations == 0) return post(std::move(work));
-    post([side = *this, iterations, moved = std::move(work)]() mutable {
-      side.post_after(iterations - 1, std::move(moved));
-    });
-  }
   /// Any thread may hold the result. The value is destroyed on this side.
   template <class T>
   std::shared_ptr<T> confine(T value) const {
@@ -145,12 +137,8 @@ void ServerThread::pass_request(Request request, Respond respond, Handler handle
     response.stream = owner.remote_stream(std::move(response.stream));
     send(std::move(response));
   };
-  // A request must not overtake what reached the owner's sockets before it, such as a peer's last frame and
-  // the end of its link: the client may know of these already.
-  constexpr int iterations_for_earlier_input = 6;
-  server.other().post_after(iterations_for_earlier_input,
-                            [call = std::bind_front(std::move(handler), std::move(request),
-                                                    std::move(relay))]() mutable { std::move(call)(); });
+  server.other().post([call = std::bind_front(std::move(handler), std::move(request),
+                                              std::move(relay))]() mutable { std::move(call)(); });
 }
 
 void ServerThread::pass_socket(std::shared_ptr<WebSocket> socket, WebSocketOpened opened) const {

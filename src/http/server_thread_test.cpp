@@ -71,6 +71,16 @@ TEST_F(ServerThreadTest, ARequestIsAbandonedWhenItsClientLeaves) {
   run_until([this] { return server->connections() == 0; });
 }
 
+TEST_F(ServerThreadTest, AClientThatOnlyStopsSendingGetsALateResponse) {
+  client.shutdown(boost::asio::ip::tcp::socket::shutdown_send);
+  run_until([this] { return client.available() >= 2; });
+  EXPECT_FALSE(*request.abandoned);
+  respond({.body = "rows"});
+  const std::string response = received_until_closed();
+  EXPECT_TRUE(response.starts_with("HTTP/1.1 200 OK\r\n")) << response;
+  EXPECT_TRUE(response.ends_with("\r\n\r\nrows")) << response;
+}
+
 TEST_F(ServerThreadTest, ARequestMayOutliveTheThread) {
   server.reset();
   thread.reset();
