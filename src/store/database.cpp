@@ -61,7 +61,8 @@ rocksdb::WALRecoveryMode recovery_mode(bool confirmed_is_known) {
 node::StorePage read_range(rocksdb::Iterator& it, const node::StoreQuery& query) {
   node::StorePage page;
   std::size_t bytes = 0;
-  for (it.Seek(query.from); it.Valid() && bytes < query.bytes_max; it.Next()) {
+  for (it.Seek(query.from); it.Valid() && bytes < query.bytes_max && page.rows.size() < query.rows_max;
+       it.Next()) {
     page.rows.push_back({query.area, it.key().ToString(), it.value().ToString()});
     bytes += it.key().size() + it.value().size();
   }

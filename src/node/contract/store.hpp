@@ -47,13 +47,14 @@ class StorePort {
   virtual void store(StoreBatch batch) = 0;
 };
 
-/// Selects the rows with `keys` or, without any, those in [from, to) up to `bytes_max`.
+/// Selects the rows with `keys` or, without any, those in [from, to) up to `bytes_max` and `rows_max`.
 struct StoreQuery {
   StoreArea area = StoreArea::journal;
   std::string from{};
   std::string to{};
   std::vector<std::string> keys{};
   std::size_t bytes_max = 1024 * 1024;
+  std::size_t rows_max = SIZE_MAX;
 };
 
 struct StorePage {

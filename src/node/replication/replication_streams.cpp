@@ -230,7 +230,10 @@ void ReplicationStreams::read_page(const std::string& node, const Stream& stream
     const auto it = streams_.find(node);
     if (it != streams_.end() && it->second.replica == replica) send_page(node, it->second, page, now);
   };
-  context_.journal.reads().read({.from = stream.next_key, .to = end_of_replicated()}, has_come);
+  // The replica node stores a page in one step, and a megabyte may hold 40,000 subscriptions.
+  constexpr std::size_t page_rows = 5000;
+  context_.journal.reads().read({.from = stream.next_key, .to = end_of_replicated(), .rows_max = page_rows},
+                                has_come);
 }
 
 void ReplicationStreams::send_page(const std::string& node, Stream& stream, const StorePage& page, Now now) {
