@@ -1,11 +1,18 @@
 #pragma once
-// UTF-8 character boundaries.
+// UTF-8 character boundaries, and what base/text_check.hpp finds in a text.
 
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 
 namespace meshmq {
+
+enum class NameText { valid, bad_utf8, has_control, has_noncharacter };
+
+struct TopicText {
+  NameText name;
+  bool has_wildcard;  ///< meaningless if `name` is bad_utf8
+};
 
 inline std::uint8_t byte_at(std::string_view text, std::size_t at) {
   return static_cast<std::uint8_t>(text[at]);

@@ -62,8 +62,7 @@ bool read_header(std::string_view entry, ReturnedMessage& message) {
 
 /// Internal topics contain NUL, which is not valid UTF-8 in MQTT.
 bool is_publishable(std::string_view name) {
-  return name.size() <= mqtt::string_bytes_max && topic::is_valid_name(name) && mqtt::is_valid_utf8(name) &&
-         !topic::is_system(topic::final_topic(name));
+  return topic::is_valid_name(name) && !topic::is_system(topic::final_topic(name));
 }
 
 std::optional<ReturnedMessage> read_message(std::string_view bytes) {

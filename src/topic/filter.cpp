@@ -1,38 +1,15 @@
 #include "topic/filter.hpp"
 
 #include <algorithm>
-#include <cstdint>
-#include <cstring>
 
-#include "base/utf8.hpp"
+#include "base/short_string.hpp"
+#include "base/text_check.hpp"
 
 namespace meshmq::topic {
 namespace {
 
-constexpr std::size_t topic_bytes_max = 65535;
-
-std::uint64_t word_at(std::string_view text, std::size_t at) {
-  std::uint64_t word;
-  std::memcpy(&word, text.data() + at, sizeof word);
-  return word;
-}
-
-/// Length of the run of ASCII without NUL at the front, looked at eight bytes at a time.
-std::size_t ascii_prefix(std::string_view text) {
-  constexpr std::uint64_t ones = 0x0101010101010101ULL;
-  constexpr std::uint64_t highs = 0x8080808080808080ULL;
-  std::size_t i = 0;
-  for (; i + 8 <= text.size(); i += 8) {
-    const std::uint64_t word = word_at(text, i);
-    // (word - ones) borrows into a high bit exactly if some byte is 0, given that no high bit is set.
-    if (((word | (word - ones)) & highs) != 0) break;
-  }
-  while (i < text.size() && text[i] > 0) ++i;
-  return i;
-}
-
 bool has_valid_size_and_text(std::string_view topic) {
-  return !topic.empty() && topic.size() <= topic_bytes_max && is_valid_utf8(topic);
+  return ShortString::is_name(topic) && is_valid_utf8(topic);
 }
 
 /// find_first_of() would call memchr() for every byte.
@@ -47,17 +24,12 @@ bool is_whole_level(std::string_view filter, std::size_t at) {
 }  // namespace
 
 bool is_valid_utf8(std::string_view text) {
-  for (;;) {
-    text.remove_prefix(ascii_prefix(text));
-    if (text.empty()) return true;
-    const std::size_t length = text[0] == '\0' ? 0 : utf8_length(text);
-    if (length == 0) return false;
-    text.remove_prefix(length);
-  }
+  return text_check::is_utf8(text);
 }
 
 bool is_valid_name(std::string_view name) {
-  return has_valid_size_and_text(name) && !has_wildcard_sign(name);
+  const TopicText text = text_check::of_topic(name);
+  return ShortString::is_name(name) && text.name != NameText::bad_utf8 && !text.has_wildcard;
 }
 
 bool is_valid_filter(std::string_view filter) {
@@ -84,7 +56,8 @@ bool matches(std::string_view filter, std::string_view name) {
   std::size_t n = 0;
   while (f < filter.size()) {
     // Names have no wildcards, so where eight bytes are the same there is none in the filter either.
-    while (f + 8 <= filter.size() && n + 8 <= name.size() && word_at(filter, f) == word_at(name, n)) {
+    while (f + 8 <= filter.size() && n + 8 <= name.size() &&
+           text_check::load_word(&filter[f]) == text_check::load_word(&name[n])) {
       f += 8;
       n += 8;
     }

@@ -6,11 +6,8 @@
 namespace meshmq::broker {
 
 std::string_view topic_fault(const Config& zones, std::string_view name) {
-  const mqtt::TopicText text = mqtt::check_topic_text(name);
-  if (name.empty() || name.size() > mqtt::string_bytes_max || text.name == mqtt::NameText::bad_utf8 ||
-      text.has_wildcard)
-    return "the topic must be 1 to 65535 bytes of UTF-8 without wildcards";
-  if (text.name != mqtt::NameText::valid &&
+  if (!topic::is_valid_name(name)) return "the topic must be 1 to 65535 bytes of UTF-8 without wildcards";
+  if (mqtt::check_name(name) != mqtt::NameText::valid &&
       !zones.in_any_zone([](const Config& zone) { return !zone.strict; }))
     return "the topic has a control character or a Unicode noncharacter (mqtt.strict_mode)";
   const auto fits = [name](const Config& zone) {

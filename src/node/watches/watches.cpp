@@ -134,7 +134,7 @@ std::vector<std::string> Watches::names() const {
 // ---------------------------------------------------------------- topics
 
 Result<void> Watches::count_topic(std::string_view topic, Now now) {
-  if (!topic::is_valid_name(topic) || topic.size() > 65535)
+  if (!topic::is_valid_name(topic))
     return fail(Errc::invalid_argument, fmt::format("invalid topic name: {}", topic));
   if (topics_.find(topic) != nullptr) return fail(Errc::already_exists, "already existed");
   if (topics_.size() >= limits_.topics_max) {
