@@ -11,7 +11,7 @@ using cluster::LinkError;
 
 namespace {
 
-/// How long a link that is hung up may take to write what is queued.
+/// How long a link that is hung up may take to deliver what is queued.
 constexpr Duration linger = std::chrono::seconds(2);
 /// A control thread that is silent for this many tick times counts as hung, even if the workers respond.
 constexpr int busy_tick_times_max = 4;
@@ -38,7 +38,7 @@ void Link::consume(std::string_view bytes) {
   const TimePoint until = read_now().mono + step_max;
   std::string rest;
   const auto result = reader_.feed(bytes, [&](std::string_view body) {
-    if (!body.empty()) events_.frame(body);
+    if (!body.empty() && !half_closed_) events_.frame(body);
     // A frame that began in an earlier read lies in the reader's buffer.
     const char* next = body.data() + body.size();
     const char* end = bytes.data() + bytes.size();
@@ -62,6 +62,7 @@ void Link::read() {
     if (self->closed_) return;
     if (!self->wire_->tls_error().empty())
       return self->close(LinkError::tls_failed, self->wire_->tls_error());
+    if (error && self->half_closed_) return self->close(LinkError::closed, "closed by this node");
     if (error) {
       const bool eof = error == asio::error::eof || error == asio::error::connection_reset;
       return self->close(LinkError::closed, eof ? "the peer closed the connection" : error.message());
@@ -104,9 +105,9 @@ void Link::sent() {
 }
 
 void Link::write() {
-  if (closed_ || !writing_.empty()) return;
+  if (closed_ || half_closed_ || !writing_.empty()) return;
   if (queued_.empty()) {
-    if (hanging_up_) close(LinkError::closed, "closed by this node");
+    if (hanging_up_) end_output();
     return;
   }
   writing_.swap(queued_);
@@ -132,8 +133,18 @@ void Link::write_from(std::size_t offset) {
 void Link::hang_up() {
   if (closed_ || hanging_up_) return;
   hanging_up_ = true;
+  has_last_frames_ = !queued_.empty();
   hang_up_until_ = read_now().mono + linger;
   asio::post(wire_->socket().get_executor(), [self = shared_from_this()] { self->write(); });
+}
+
+/// The peer closes its side when it has handled the last frames. So `cluster force-leave`, which ends with
+/// the link, returns only when the other node knows of its removal.
+void Link::end_output() {
+  if (!has_last_frames_) return close(LinkError::closed, "closed by this node");
+  half_closed_ = true;
+  error_code ignored;
+  wire_->socket().shutdown(asio::ip::tcp::socket::shutdown_send, ignored);
 }
 
 void Link::close(LinkError error, std::string detail) {

@@ -53,6 +53,7 @@ class Link : public std::enable_shared_from_this<Link> {
   /// Handles the frames, then reads on. Other events get a turn when that takes long.
   void consume(std::string_view bytes);
   void write();
+  void end_output();
   void write_from(std::size_t offset);
 
   std::shared_ptr<Wire> wire_;
@@ -67,6 +68,8 @@ class Link : public std::enable_shared_from_this<Link> {
   std::string writing_;
   bool write_posted_ = false;
   bool hanging_up_ = false;
+  bool has_last_frames_ = false;  ///< they were queued when the link was hung up
+  bool half_closed_ = false;
   TimePoint hang_up_until_{};
   bool closed_ = false;
 };
