@@ -63,7 +63,20 @@ class Secrets(SceneTest):
         self.node.ctl("conf", "set", *(f"bridge.mqtt.b.{line}" for line in bridge))
         self.node.ctl("conf", "set", "auth.mnesia.require_password=on")
         self.assertEqual(self.api.data("get_config", key="auth.mnesia.require_password")["value"], "on")
-        self.assert_no_leak("node.cookie=***", "psk_identity=site", "url=http://127.0.0.1:1/***", "require_password=on")
+        self.assert_no_leak("node.cookie=***", "auth.mongo.password=***", "psk_identity=site",
+                            "url=http://127.0.0.1:1/***", "require_password=on")
+
+    def test_addresses_of_hook_servers_and_mongodb(self):
+        """They have no field for a secret, but people paste URLs that contain one."""
+        for address in (f"http://u:{MARKER}@127.0.0.1:1", f"http://127.0.0.1:1/?token={MARKER}"):
+            self.ctl("conf", "set", f"exhook.server.hooks.url={address}")
+            self.api.raw("POST", "/api/v5/exhooks", {"name": "hooks", "url": address})
+        uri = f"mongodb://u:{MARKER}@127.0.0.1:1/db"
+        self.ctl("conf", "set", f"auth.mongo.server={uri}")
+        self.ctl("resources", "create", "backend_mongo", "-c", json.dumps({"server": uri, "database": "db"}))
+        config = {"server": "127.0.0.1:1", "database": "db", "username": "u", "password": MARKER}
+        self.ctl("resources", "create", "backend_mongo", "-c", json.dumps(config))
+        self.assert_no_leak("exhook.server.hooks.url=", "auth.mongo.server=", '"password":"***')
 
     def test_arguments(self):
         forms = re.findall(r"^([a-z ]+) <\w+> <\w*Password>", self.node.ctl("help").out, re.MULTILINE)

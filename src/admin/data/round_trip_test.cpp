@@ -5,21 +5,39 @@
 
 #include <boost/json/parse.hpp>
 
+#include "admin/context/configuration.hpp"
 #include "admin/context/context_harness.hpp"
 #include "admin/data/backup_harness.hpp"
 #include "admin/data/json_file.hpp"
 #include "admin/data/rule_data.hpp"
 #include "admin/data/user_import.hpp"
 #include "base/random.hpp"
+#include "node/queues/queue_control.hpp"
 
 namespace meshmq::admin {
 namespace {
 
 using node::SubjectKind;
 
+class AnySettings final : public Configuration {
+  std::vector<ConfigEntry> entries() const override { return {}; }
+  std::vector<ConfigChange> change(const ConfigValues&) override { return {}; }
+  std::vector<ConfigChange> try_for_cluster(const ConfigValues& values) const override {
+    std::vector<ConfigChange> changes;
+    changes.reserve(values.size());
+    for (const auto& [key, value] : values) changes.push_back({key});
+    return changes;
+  }
+  std::vector<ConfigChange> reload() override { return {}; }
+  std::string hint(std::string_view) const override { return {}; }
+};
+
 class BackedUpNode final : public testing::ContextTest {
  public:
-  explicit BackedUpNode(std::uint64_t seed = 0) : random_(seed) { context_->backups = &files; }
+  explicit BackedUpNode(std::uint64_t seed = 0) : random_(seed) {
+    context_->backups = &files;
+    context_->configuration = &settings_;
+  }
 
   /// Up to `rows_max` random rows in each table.
   void fill(std::size_t rows_max) {
@@ -28,6 +46,7 @@ class BackedUpNode final : public testing::ContextTest {
          {&Self::add_users, &Self::add_acl, &Self::add_ban, &Self::add_accounts, &Self::add_message}) {
       for (auto n = below(rows_max + 1); n > 0; --n) (this->*add)();
     }
+    for (auto n = below(4); n > 0; --n) add_queue_and_setting(n);
     add_definitions();
   }
   void store_message(const mqtt::MessageParts& parts) {
@@ -74,8 +93,13 @@ class BackedUpNode final : public testing::ContextTest {
     for (const char* filter : {"#", "$aws/#", "$SYS/#"}) {
       for (const auto& message : control_->messages().retained(filter)) message->encode(all.emplace_back());
     }
-    for (const auto kind : {rule::DefinitionKind::resource, rule::DefinitionKind::rule})
+    for (const auto kind :
+         {rule::DefinitionKind::resource, rule::DefinitionKind::action, rule::DefinitionKind::rule})
       all.push_back(export_definitions(*context_, kind).text());
+    for (const auto& [id, queue] : control_->queues().catalog().all()) {
+      for (const auto& [field, value] : broker::fields_of(queue)) all.push_back(field + value);
+    }
+    for (const auto& [key, value] : control_->shared_settings().all()) all.push_back(key + value);
     return all;
   }
 
@@ -144,17 +168,38 @@ class BackedUpNode final : public testing::ContextTest {
                    .created_at = now_.wall,
                    .id = random_.next()});
   }
+  void add_queue_and_setting(std::uint64_t number) {
+    const auto span = [this] { return Duration(1000 + below(100'000)); };
+    const broker::QueueDefinition queue{fmt::format("q{}", number),
+                                        fmt::format("{}/{}/#", number, name()),
+                                        span(),
+                                        static_cast<broker::DispatchStrategy>(below(5)),
+                                        below(3),
+                                        below(3) * 1'000'001,
+                                        static_cast<broker::QueueOverflow>(below(2)),
+                                        span(),
+                                        span(),
+                                        below(3)};
+    EXPECT_TRUE(control_->queues().declarations().create(broker::fields_of(queue), now_));
+    control_->shared_settings().put(fmt::format("mqtt.client_attrs_init.{}.expression", number),
+                                    fmt::format("concat([clientid, \"{}\"])", past()), {}, now_);
+  }
   void add_definitions() {
     const auto report = restore(fmt::format(R"({{"version":"4.3",
         "resources":[{{"id":"hook","type":"web_hook","description":{0},
                        "config":{{"url":"http://localhost"}}}}],
+        "shared_actions":[{{"id":"post","name":"data_to_webserver","params":{{"$resource":"hook"}}}}],
         "rules":[{{"id":"r","rawsql":"SELECT * FROM \"t\"","description":{0},"actions":[]}}]}})",
                                             Json(name()).text()));
     EXPECT_EQ(report.value().notes, std::vector<std::string>());
   }
 
+  AnySettings settings_;
   Random random_;
 };
+
+// Not exported: delayed messages, traces, topic metrics and login tokens.
+static_assert(cluster::shared_tables.size() == 13 + 4, "add the new table to the export and to BackedUpNode");
 
 TEST(BackupRoundTrip, EveryTableComesBackEqual) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
