@@ -130,6 +130,15 @@ def abandon(node: MeshNode, filters: list[bytes]) -> None:
         time.sleep(1)
 
 
+def subscribe_and_unsubscribe(node: MeshNode, pattern: bytes) -> None:
+    filters = [pattern % number for number in range(50_000)]
+    with connect(node.port, b"greedy") as client:
+        subscribe(client, filters)
+        node.ctl("subscriptions", "show", "greedy")
+        client.sendall(packet(0xA2, b"\0\2" + b"".join(map(text, filters))))
+        receive(client, 4)
+
+
 def wait_for_rows(node: MeshNode, rows: int, *counters: str) -> None:
     def complete() -> bool:
         return all(node.number("stats", f"{name}.count") >= rows for name in counters)
@@ -196,6 +205,8 @@ def measure(options: argparse.Namespace, meter: Meter) -> None:
         ("SUBSCRIBE with 10 scans that find nothing", lambda: read_retained(node, [b"state/+/off"] * 10, 0)),
         ("SUBSCRIBE to everything, then leave", lambda: read_retained(node, [b"#"] * 3, 1)),
         ("SUBSCRIBE with 50,000 scans, then leave", lambda: abandon(node, [b"state/+/off"] * 50_000)),
+        ("SUBSCRIBE and UNSUBSCRIBE of 50,000 filters", lambda: subscribe_and_unsubscribe(node, b"new/%d/+")),
+        ("SUBSCRIBE and UNSUBSCRIBE of 50,000 groups", lambda: subscribe_and_unsubscribe(node, b"$share/%d/t")),
         ("data export", lambda: node.ctl("data", "export")),
         ("data import", lambda: import_export(node, restored, rows)),
         ("cluster join", lambda: join(joiner, node, rows)),

@@ -109,7 +109,7 @@ class Play {
       if (input_.below(4) == 3) zone->mountpoint.resize(mountpoint_bytes_max, 'm');
       zone->mountpoint_allow_slash = input_.flag();
       if (input_.flag()) zone->topic_levels_max = 0;
-      zone->response_information = stretched("r");
+      zone->response_information = ShortString::of(std::string(stretched("r")), {}).value_or(ShortString());
     }
     config.delayed = input_.flag();
     config.presence = input_.flag();

@@ -2,6 +2,7 @@
 // Text that fits a 16-bit length, as MQTT strings and the fields of stored rows must.
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -35,9 +36,28 @@ class ShortString {
 
   const std::string& str() const { return text_; }
   bool empty() const { return text_.empty(); }
+  friend bool operator==(const ShortString&, const ShortString&) = default;
 
  private:
   std::string text_;
+};
+
+/// The same for borrowed text.
+class ShortView {
+ public:
+  ShortView() = default;
+
+  static std::optional<ShortView> of(std::string_view text) {
+    return text.size() <= ShortString::bytes_max ? std::optional(ShortView(text)) : std::nullopt;
+  }
+
+  std::string_view view() const { return text_; }
+  operator std::string_view() const { return text_; }
+
+ private:
+  explicit ShortView(std::string_view text) : text_(text) {}
+
+  std::string_view text_;
 };
 
 }  // namespace meshmq

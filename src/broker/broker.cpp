@@ -1,16 +1,17 @@
 #include "broker/broker.hpp"
 
-#include <set>
 #include <utility>
 
 #include "base/prefetch.hpp"
 #include "broker/channel/hooking.hpp"
+#include "broker/channel/passes.hpp"
 #include "broker/channel/receiving.hpp"
 #include "broker/clients.hpp"
 #include "broker/explaining.hpp"
 #include "broker/lanes.hpp"
 #include "broker/queues/queues.hpp"
 #include "broker/transfer/session_transfer.hpp"
+#include "broker/unused_zones.hpp"
 
 namespace meshmq::broker {
 
@@ -37,6 +38,7 @@ struct Broker::Parts {
   Authorizing authorizing{world, closing, life, timekeeping};
   Connecting connecting{world, subscribing, life, closing, authenticating, presence, timekeeping};
   SessionTransfer transfer{world, life, closing, subscribing};
+  UnusedZones unused_zones{world, life, transfer};
   Clients clients{world, life, closing, subscribing};
   Lanes lanes{world, life, transfer.arrivals()};
   Queues queues{world, publishing, closing};
@@ -149,8 +151,16 @@ const Metrics& Broker::metrics() const {
   return parts_->world.metrics;
 }
 
-Surplus Broker::trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now) {
-  return parts_->world.delivery.trim_surplus(bytes_max, shortage, now);
+void Broker::trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now,
+                          std::function<void(Surplus)> done) {
+  World& world = parts_->world;
+  const auto survey = std::make_shared<Delivery::SurplusSurvey>();
+  survey->bytes_max = bytes_max;
+  const auto add = [survey](const Session& session) { survey->add(session); };
+  const auto trim = [&world, survey, shortage, done = std::move(done)](Now at) {
+    done(world.delivery.trim_surplus(*survey, shortage, at));
+  };
+  world.jobs.run("trimming queues", session_pass(world.sessions, add, trim), now);
 }
 std::uint64_t Broker::take_surplus_growth() {
   return parts_->world.delivery.take_surplus_growth();
@@ -179,11 +189,13 @@ void Broker::work(Now now) {
   parts_->timekeeping.end_slow_clients(now);
   parts_->pacing.work(now);
   parts_->life.work();
+  if (!parts_->world.jobs.idle()) parts_->world.jobs.run_slice(now);
   if (parts_->world.queues) parts_->queues.work(now);
   if (parts_->world.observation.events.has_outputs()) parts_->publishing.emit_events(now);
 }
 
 bool Broker::has_work() const {
+  if (!parts_->world.jobs.idle()) return true;
   return parts_->life.has_work() || parts_->world.delivery.overload().any() ||
          parts_->world.journal.has_due_waiters() || parts_->world.observation.events.has_outputs() ||
          (parts_->world.queues && parts_->queues.has_work());
@@ -212,12 +224,7 @@ void Broker::reconfigure(const Config& config) {
   world.delivery.reconfigured();
   parts_->throttling.reconfigured();
   world.observation.reconfigure(config.slow_subscribers);
-  std::set<const Config*> used;
-  world.channels.for_each([&](Channel& channel) { used.insert(channel.zone); });
-  world.sessions.for_each([&](const Session& session) { used.insert(session.zone); });
-  parts_->transfer.add_zones_of_forwarders(used);
-  parts_->life.add_zones(used);
-  world.zones.keep_only(used);
+  parts_->unused_zones.collect();
 }
 
 void Broker::set_memory_use(MemoryUse use) {

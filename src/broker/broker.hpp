@@ -95,7 +95,7 @@ class Broker {
   /// The evictions since the last call.
   Evictions take_evictions();
   /// See Delivery.
-  Surplus trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now);
+  void trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now, std::function<void(Surplus)> done);
   std::uint64_t take_surplus_growth();
 
   // --- responses that several parts wait for

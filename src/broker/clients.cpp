@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "base/cursor.hpp"
+#include "broker/channel/passes.hpp"
 #include "broker/channel/world.hpp"
 
 namespace meshmq::broker {
@@ -45,89 +47,116 @@ ClientInfo describe(const World& world, const Session& session) {
   return info;
 }
 
-/// Keeps the values with the smallest keys.
-template <class Key, class Value>
-class SmallestRows {
+/// One slice of a listing. Without a search it ends after the last wanted row, and takes the total from a
+/// counter.
+class ListedSlice {
  public:
-  using Row = std::pair<Key, Value>;
-  explicit SmallestRows(std::size_t limit) : limit_(limit) {}
+  ListedSlice(const World& world, const Selection& selection, ListingProgress* progress)
+      : world_(world),
+        selection_(selection),
+        at_(progress == nullptr ? whole_ : *progress),
+        budget_(progress == nullptr ? SIZE_MAX : Budget::scan_slice) {}
 
-  void offer(Key key, Value value) { rows_.emplace_back(key, value); }
-  std::vector<Row> take(ListingProgress* progress) {
-    if (rows_.size() > limit_) {
-      if (progress != nullptr) progress->omitted += rows_.size() - limit_;
-      std::ranges::nth_element(rows_, rows_.begin() + static_cast<std::ptrdiff_t>(limit_), {}, &Row::first);
-      rows_.resize(limit_);
-    }
-    if (progress == nullptr) std::ranges::sort(rows_, {}, &Row::first);
-    return std::move(rows_);
+  std::vector<ClientInfo> clients(std::string_view client_id) {
+    std::vector<ClientInfo> rows;
+    read(client_id, world_.sessions.size() - world_.sessions.lanes().size(), [&](const Session& session) {
+      budget_.spend(2);
+      if (selection_.wants_client && !selection_.wants_client(describe(world_, session))) return true;
+      if (count_row(!is_full())) rows.push_back(describe(world_, session));
+      return true;
+    });
+    return rows;
+  }
+
+  std::vector<SubscriptionInfo> subscriptions(std::string_view client_id) {
+    const std::ptrdiff_t total = world_.sessions.listed_balance() + world_.subscriptions.listed_balance() +
+                                 world_.groups.listed_balance();
+    std::vector<SubscriptionInfo> rows;
+    read(client_id, static_cast<std::size_t>(total),
+         [&](const Session& session) { return add_subscriptions(session, rows); });
+    if (&at_ == &whole_)
+      std::ranges::sort(rows, {}, [](const auto& row) { return std::tie(row.client_id, row.filter); });
+    return rows;
   }
 
  private:
-  const std::size_t limit_;
-  std::vector<Row> rows_;
-};
-
-/// Calls visit(session, budget).
-template <class Visit>
-void for_each_listed(const World& world, std::string_view client_id, ListingProgress* progress, Visit visit) {
-  ListingProgress whole;
-  ListingProgress& at = progress == nullptr ? whole : *progress;
-  if (at.complete) return;
-  Budget budget(progress == nullptr ? SIZE_MAX : Budget::scan_slice);
-  const auto unless_lane = [&](const Session& session) {
-    budget.spend(2, session.client_id.view().size());
-    if (session.kind == SessionKind::client) visit(session, budget);
-  };
-  if (client_id.empty()) {
-    while (at.next_shard < SessionRegistry::shards && !budget.exhausted())
-      world.sessions.for_each_in(at.next_shard++, unless_lane);
-  } else if (const Session* session = world.sessions.find(client_id)) {
-    unless_lane(*session);
+  bool is_full() const { return at_.found >= selection_.rows_max; }
+  bool is_partly_read(const Session& session) const {
+    return at_.ordinary_left != SIZE_MAX && session.client_id.view() == at_.next_client;
   }
-  at.complete = !client_id.empty() || at.next_shard == SessionRegistry::shards;
-}
+  bool count_row(bool needed) {
+    ++at_.found;
+    if (!needed) ++at_.omitted;
+    return needed;
+  }
 
-using ClientAndFilter = std::pair<std::string_view, std::string_view>;
+  /// `add` returns false if the session needs another slice.
+  void read(std::string_view client_id, std::size_t total, const std::function<bool(const Session&)>& add) {
+    if (at_.complete) return;
+    if (!client_id.empty()) {
+      at_.next_client = client_id;
+      const Session* session = world_.sessions.find(client_id);
+      at_.complete = session == nullptr || !session->listed || add(*session);
+      return;
+    }
+    const bool searches = selection_.wants_client || selection_.wants_subscription;
+    bool has_enough = false;
+    const bool at_end = world_.sessions.scan(at_.next_client, [&](const Session& session) {
+      has_enough = !searches && is_full() && !is_partly_read(session);
+      if (has_enough || budget_.exhausted()) return false;
+      ++at_.visited;
+      budget_.spend(2, session.client_id.view().size());
+      return !session.listed || add(session);
+    });
+    if (has_enough) at_.omitted += total - std::min(total, at_.found);
+    at_.complete = at_end || has_enough;
+  }
 
-SubscriptionInfo describe(ClientAndFilter key, const SubscriptionOptions& options) {
-  return {std::string(key.first), std::string(key.second), options.qos(), options.no_local != 0,
-          options.retain_as_published != 0};
-}
+  /// From the back: UNSUBSCRIBE moves the last subscription into the gap, where it must not be missed.
+  bool add_subscriptions(const Session& session, std::vector<SubscriptionInfo>& rows) {
+    const bool resumes = is_partly_read(session);
+    const bool needed = resumes || !is_full();
+    const auto add = [&](std::string_view filter, const SubscriptionOptions& options) {
+      ++at_.visited;
+      budget_.spend(2, session.client_id.view().size() + filter.size());
+      SubscriptionInfo row{session.client_id.str(), std::string(filter), options.qos(), options.no_local != 0,
+                           options.retain_as_published != 0};
+      if (selection_.wants_subscription && !selection_.wants_subscription(row)) return;
+      if (count_row(needed)) rows.push_back(std::move(row));
+    };
+    if (!resumes) at_.ordinary_left = at_.shared_left = SIZE_MAX;
+    at_.ordinary_left = std::min<std::size_t>(at_.ordinary_left, session.subscriptions.size());
+    at_.shared_left = std::min(at_.shared_left, session.shared ? session.shared->size() : 0);
+    while (at_.ordinary_left != 0 && !budget_.exhausted()) {
+      const SubscriptionRef& ref = session.subscriptions.begin()[--at_.ordinary_left];
+      add(SubscriptionTable::filter_of(*ref.list), (*ref.list)[ref.index].options);
+    }
+    while (at_.shared_left != 0 && !budget_.exhausted()) {
+      const SharedRef& ref = (*session.shared)[--at_.shared_left];
+      add(ref.group->name->text(), ref.group->members[ref.index].options);
+    }
+    if (at_.ordinary_left + at_.shared_left != 0) return false;
+    at_.ordinary_left = at_.shared_left = SIZE_MAX;
+    return true;
+  }
+
+  const World& world_;
+  const Selection& selection_;
+  ListingProgress whole_;
+  ListingProgress& at_;
+  Budget budget_;
+};
 
 }  // namespace
 
 std::vector<ClientInfo> Clients::list(std::string_view client_id, const Selection& selection,
                                       ListingProgress* progress) const {
-  SmallestRows<std::string_view, const Session*> first(selection.rows_max);
-  for_each_listed(world_, client_id, progress, [&](const Session& session, Budget&) {
-    if (!selection.wants_client || selection.wants_client(describe(world_, session)))
-      first.offer(session.client_id.view(), &session);
-  });
-  std::vector<ClientInfo> result;
-  for (const auto& [id, session] : first.take(progress)) result.push_back(describe(world_, *session));
-  return result;
+  return ListedSlice(world_, selection, progress).clients(client_id);
 }
 
 std::vector<SubscriptionInfo> Clients::subscriptions(std::string_view client_id, const Selection& selection,
                                                      ListingProgress* progress) const {
-  SmallestRows<ClientAndFilter, SubscriptionOptions> first(selection.rows_max);
-  for_each_listed(world_, client_id, progress, [&](const Session& session, Budget& budget) {
-    const auto add = [&](std::string_view filter, const SubscriptionOptions& options) {
-      budget.spend(1, filter.size());
-      const ClientAndFilter key{session.client_id.view(), filter};
-      if (!selection.wants_subscription || selection.wants_subscription(describe(key, options)))
-        first.offer(key, options);
-    };
-    for (const SubscriptionRef& ref : session.subscriptions)
-      add(SubscriptionTable::filter_of(*ref.list), (*ref.list)[ref.index].options);
-    if (!session.shared) return;
-    for (const SharedRef& ref : *session.shared)
-      add(ref.group->name->text(), ref.group->members[ref.index].options);
-  });
-  std::vector<SubscriptionInfo> result;
-  for (const auto& [key, options] : first.take(progress)) result.push_back(describe(key, options));
-  return result;
+  return ListedSlice(world_, selection, progress).subscriptions(client_id);
 }
 
 Stats Clients::stats() const {
@@ -187,8 +216,8 @@ std::optional<ReasonCode> Clients::unsubscribe(std::string_view client_id, std::
   return code;
 }
 
-void Clients::review(std::string_view client_id, const Review& judge, Now now) {
-  const auto look_at = [&](Channel& channel) {
+void Clients::review(std::string_view client_id, Review judge, Now now) {
+  const auto look_at = [this, judge = std::move(judge)](Channel& channel, Now at) {
     if (channel.state != ChannelState::connected) return;
     const Session& session = *channel.session;
     const ReasonCode reason =
@@ -197,11 +226,12 @@ void Clients::review(std::string_view client_id, const Review& judge, Now now) {
                .peername = session.peername.str(),
                .zone = static_cast<std::uint16_t>(world_.zones.index_of(*channel.zone))});
     if (reason == ReasonCode::success) return;
-    closing_.close(channel, CloseReason::not_authorized, reason, now, {},
+    closing_.close(channel, CloseReason::not_authorized, reason, at, {},
                    reason == ReasonCode::banned ? "it has been banned" : "its user was deleted or changed");
   };
-  if (client_id.empty()) return world_.channels.for_each(look_at);
-  if (Channel* channel = connected(client_id)) look_at(*channel);
+  if (client_id.empty())
+    return world_.jobs.run("revoking access", channel_pass(world_.channels, look_at), now);
+  if (Channel* channel = connected(client_id)) look_at(*channel, now);
 }
 
 void Clients::pause(bool on, Now now) {

@@ -25,7 +25,7 @@ class Clients {
       : world_(world), life_(life), closing_(closing), subscribing_(subscribing) {}
 
   /// Ordered by client id; with a client id, only that client or nothing. With `progress`, only the next
-  /// slice, in no order.
+  /// slice. The subscriptions of one client may then span slices in any order, and repeat if it unsubscribes.
   std::vector<ClientInfo> list(std::string_view client_id = {}, const Selection& selection = {},
                                ListingProgress* progress = nullptr) const;
   std::vector<SubscriptionInfo> subscriptions(std::string_view client_id = {},
@@ -44,7 +44,7 @@ class Clients {
   std::optional<mqtt::ReasonCode> unsubscribe(std::string_view client_id, std::string_view filter);
   /// Disconnects the clients that `judge` rejects; with a client id, only that one is checked. Their sessions
   /// are kept.
-  void review(std::string_view client_id, const Review& judge, Now now);
+  void review(std::string_view client_id, Review judge, Now now);
   /// Starts or stops refusing CONNECT with 0x9C (Use another server).
   void turn_away(bool on);
   /// Drops all wills, closes all connections and refuses new ones, or ends that.

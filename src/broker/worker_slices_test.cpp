@@ -29,8 +29,9 @@ TEST(WorkerSlices, AListingResumesWhileSessionsAreAdded) {
   ListingProgress at;
   std::size_t copied = 0;
   while (!at.complete) copied += h.broker.clients().subscriptions({}, {.rows_max = 10}, &at).size();
-  EXPECT_LE(copied, 40U);
+  EXPECT_LE(copied, each);
   EXPECT_EQ(copied + at.omitted, clients * each);
+  EXPECT_EQ(at.visited, 1 + each);
 }
 
 TEST(WorkerSlices, RetainedMessagesArePreparedWhenTheirTurnComes) {

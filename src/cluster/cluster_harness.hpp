@@ -71,11 +71,6 @@ class TestClients final : public ClientRows {
     rows.erase(it);
     return row;
   }
-  void for_each(Slot slot, const Visit& visit) const override {
-    for (const auto& [key, row] : rows) {
-      if (key.first == slot) visit(key.second, row);
-    }
-  }
   Cursor<Entry> scan() const override {
     std::vector<Entry> all;
     for (const auto& [key, row] : rows) all.push_back({key.second, key.first, row});

@@ -68,6 +68,58 @@ TEST_F(LargeJoin, SharedRowsComeInSlicesAndWaitForASlowPeer) {
   EXPECT_TRUE(b.shared() == a.shared());
 }
 
+TEST_F(LargeJoin, StaleRowsGoInSlicesWhileSomeComeBack) {
+  add_routes();
+  ASSERT_EQ(world.join("b", "a"), "ok");
+  a.crash();
+  a.start();
+  a.subscribe("old/0");
+  a.share("$share/g/t", {1, 1});
+  a.machine->replicator().set_client(7, {{5, 6}, 4});
+  const Replicator& replica = b.machine->replicator();
+  std::optional<bool> sums_agreed;
+  world.on_turn = [&] {
+    if (replica.has_stale_rows("a") && b.routes->size() < count) {
+      EXPECT_FALSE(replica.in_sync_with("a"));
+      a.subscribe("old/" + std::to_string(++changes));
+    } else if (changes != 0 && !sums_agreed &&
+               replica.position_of("a").seq == a.machine->replicator().last()) {
+      sums_agreed = replica.sums_of("a") == a.machine->replicator().own_sums();
+    }
+  };
+  world.settle();
+  EXPECT_GE(changes, 10U);
+  EXPECT_EQ(sums_agreed, true);
+  EXPECT_EQ(b.table(), a.table());
+}
+
+TEST_F(LargeJoin, TheRoutesOfAFormerMemberGoInSlicesEvenIfItReturns) {
+  for (const bool returns : {false, true}) {
+    add_routes();
+    ASSERT_EQ(world.join("b", "a"), "ok");
+    std::size_t before = count;
+    bool rejoins = returns;
+    world.on_turn = [&] {
+      EXPECT_LT(std::exchange(before, b.routes->size()), b.routes->size() + count / 4);
+      if (before == count || !std::exchange(rejoins, false)) return;
+      for (std::size_t n = 1; n < count; ++n) a.unsubscribe("old/" + std::to_string(n));
+      b.machine->join(OperationId(90), "a", world.now);
+    };
+    world.force_leave("a", "b");
+    world.on_turn = nullptr;
+    EXPECT_EQ(b.routes->size(), returns ? 1U : 0U);
+  }
+}
+
+TEST(ManyGroups, OfOneFilterAreFoundAfterOthersHaveGone) {
+  RouteTable table;
+  const auto name = [](std::uint32_t n) { return "$share/g" + std::to_string(n) + "/t"; };
+  for (std::uint32_t n = 1; n <= 50; ++n) table.set_group(name(n), {Slot(0), {0, n}});
+  for (std::uint32_t n = 3; n <= 50; n += 3) table.set_group(name(n), {Slot(0), {}});
+  for (std::uint32_t n = 1; n <= 50; ++n)
+    EXPECT_EQ(table.group_weight(name(n), Slot(0)).total, n % 3 == 0 ? 0 : n);
+}
+
 TEST_F(LargeJoin, VerifyCountsInSlicesAndTellsChangesFromDamage) {
   add_routes();
   add_rows();

@@ -97,7 +97,7 @@ TEST_F(BoundedSteps, ALookupStopsWhenItsClientIsGone) {
   turns();
   request(1, 2, "dev/#");
   control->handle(SubscriberGone{WorkerIndex(0), 1}, now);
-  EXPECT_LE(turns_until_idle(), 2U);
+  EXPECT_LE(turns_until_idle(), 3U) << "what it has found is released in slices";
   EXPECT_EQ(answers(0), "1: 2: ");
 }
 

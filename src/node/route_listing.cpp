@@ -83,6 +83,87 @@ Cursor<Route> RouteListing::scan(Wanted wanted) const {
   }};
 }
 
+std::size_t RouteListing::overcount(const cluster::RouteRow& row) const {
+  std::size_t counted = 0;
+  const auto count = [&](std::string_view) { ++counted; };
+  for (const auto& group : row.groups) {
+    cluster::SlotSet slots;
+    for (const cluster::GroupSlot& member : group.slots) slots.insert(member.slot);
+    for_each_node(slots, count);
+  }
+  if (broker::is_lane(row.filter)) return counted;
+  for_each_node(row.slots, count);
+  std::vector<std::string_view> nodes;
+  find_nodes(row, nodes);
+  return counted - nodes.size();
+}
+
+class RouteListing::FirstRoutes {
+ public:
+  FirstRoutes(const RouteListing& listing, std::size_t count, std::size_t& omitted, Jobs& jobs)
+      : listing_(listing),
+        first_(listing.routes_.first_filters()),
+        count_(count),
+        omitted_(omitted),
+        jobs_(jobs) {}
+
+  bool operator()(Budget& budget, const Cursor<Route>::Visit& visit) {
+    while (!rest_ && found_ < count_ && !budget.exhausted()) {
+      const auto next = first_.filters().upper_bound(last_);
+      if (next != first_.filters().end() && first_.covers(*next)) {
+        read(*next, budget, visit);
+      } else if (first_.covers_all()) {
+        return true;
+      } else {
+        rest_ = listing_.scan([last = last_](std::string_view filter) { return filter > last; });
+        refill();
+      }
+    }
+    return rest_ ? rest_->advance(budget, visit) : found_ >= count_ && count_others(budget);
+  }
+
+ private:
+  void read(const std::string& filter, Budget& budget, const Cursor<Route>::Visit& visit) {
+    last_ = filter;
+    budget.spend(2, filter.size());
+    if (broker::is_lane(filter)) return;
+    for (const Route& route : listing_.routes_of(filter)) {
+      ++found_;
+      visit(route);
+    }
+  }
+  bool count_others(Budget& budget) {
+    const auto add = [this](const cluster::RouteRow& row) { overcount_ += listing_.overcount(row); };
+    if (!listing_.routes_.scan_shared(next_shared_, budget, add)) return false;
+    const std::size_t all = listing_.counts().routes;
+    omitted_ = all - std::min(all, found_ + overcount_);
+    return true;
+  }
+  void refill() {
+    if (!first_.begin_refill(count_)) return;
+    jobs_.start("indexing routes", [&index = first_, rows = listing_.routes_.rows()](Budget& budget, Now) {
+      if (!rows.advance(budget, [&](const cluster::RouteRow& row) { index.add(row.filter); })) return false;
+      index.end_refill();
+      return true;
+    });
+  }
+
+  const RouteListing& listing_;
+  cluster::FirstFilters& first_;
+  const std::size_t count_;
+  std::size_t& omitted_;
+  Jobs& jobs_;
+  std::string last_;
+  std::size_t found_ = 0;
+  std::optional<Cursor<Route>> rest_;
+  std::size_t next_shared_ = 0;
+  std::size_t overcount_ = 0;
+};
+
+Cursor<Route> RouteListing::first(std::size_t count, std::size_t& omitted, Jobs& jobs) const {
+  return {FirstRoutes(*this, count, omitted, jobs)};
+}
+
 std::vector<Route> RouteListing::routes() const {
   std::vector<Route> all = all_rows(scan());
   std::ranges::sort(all);

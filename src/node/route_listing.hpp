@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/jobs.hpp"
 #include "cluster/cluster.hpp"
 #include "cluster/routing/routes.hpp"
 #include "node/contract/config.hpp"
@@ -49,6 +50,9 @@ class RouteListing {
   /// The routes of the wanted filters, in no order. Several groups of a filter on one node, or a group and
   /// ordinary subscribers, are one route.
   Cursor<Route> scan(Wanted wanted = {}) const;
+  /// The first `count` routes and perhaps more, in no order. `omitted` gets the number of the others at the
+  /// end. Routes beyond cluster::FirstFilters take a scan, and start a job that extends those.
+  Cursor<Route> first(std::size_t count, std::size_t& omitted, Jobs& jobs) const;
   /// Routes of one filter, sorted by node.
   std::vector<Route> routes_of(std::string_view filter) const;
   /// Where a message to this topic would go, for each matching filter.
@@ -69,6 +73,10 @@ class RouteListing {
   std::uint64_t digest() const;
 
  private:
+  class FirstRoutes;
+
+  /// By how much counts() exceeds the listed routes of a filter with groups.
+  std::size_t overcount(const cluster::RouteRow& row) const;
   /// Calls visit(filter or group, node) once for each pair, in no particular order.
   template <class Visit>
   void for_each(Visit&& visit) const;

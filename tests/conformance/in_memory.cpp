@@ -52,6 +52,12 @@ Setter text(std::string Config::*member) {
   return [member](Config& config, std::string_view value) { config.*member = value; };
 }
 
+Setter text(ShortString Config::*member) {
+  return [member](Config& config, std::string_view value) {
+    config.*member = ShortString::of(std::string(value), {}).value();
+  };
+}
+
 Setter duration(Duration Config::*member) {
   return [member](Config& config, std::string_view value) { config.*member = to_duration(value); };
 }

@@ -28,7 +28,7 @@ class LargeTables(SceneTest):
         for n in range(1, 30_001):
             writer.publish(f"dev/{n}/state", "on", qos=int(n % 5000 == 0), retain=True)
         heavy.send_packet(SUBSCRIBE, 2, b"\0\1" + (binary("dev/+/alarm") + b"\0") * 50_000)
-        eventually(self.node.routes, "the route")
+        heavy.ping()  # answered when all filters are subscribed
         writer.subscribe("dev/7/+")
         self.assertEqual(writer.receive().topic, "dev/7/state")
         self.assertEqual(self.api.call("list_retained", query={"_limit": 1})["meta"]["count"], 30_000)
@@ -41,6 +41,21 @@ class LargeTables(SceneTest):
         steps = dict(re.findall(r'meshmq_loop_longest_step_seconds\{.*loop="(\w+)"\} (.*)', metrics))
         self.assertGreater(float(steps.pop("control")), 0)
         self.assertGreater(max(map(float, steps.values())), 0)
+
+    def test_a_packet_of_many_filters_is_acknowledged_when_the_cluster_has_them(self):
+        first, second = self.scene.cluster(2)
+        filters = [f"t/{n}" if n % 3 else f"$share/g{n}/shared" for n in range(9000)]
+        writer, reader = second.client("writer"), first.client("reader")
+        reader.publish("t/1", "old", qos=1, retain=True)
+        reader.subscribe(*filters)
+        writer.publish(filters[-1], "new")
+        self.assertEqual(reader.receive_payloads(2), ["old", "new"])
+        reader.unsubscribe(*filters[:3000])
+        self.assertEqual(len(first.ctl("subscriptions", "show", "reader").lines), 6000)
+        second.ctl("cluster", "leave")
+        eventually(lambda: not second.routes(), "no routes of the other node")
+        second.ctl("cluster", "join", first.name)
+        self.assertEqual(len(second.ctl("topics", "list").lines), 4001)
 
     def test_pages_of_clients_and_subscriptions_span_the_workers(self):
         clients = [self.node.client(f"c{n:02}", clean=n % 2 == 0) for n in range(20)]

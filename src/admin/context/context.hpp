@@ -2,6 +2,7 @@
 // The management interfaces' access to the node: sends requests and dispatches their responses.
 
 #include <algorithm>
+#include <deque>
 #include <functional>
 #include <map>
 #include <string>
@@ -134,6 +135,8 @@ class Context {
   BackupFiles* backups = nullptr;
   /// Tells a node that is no member to join this one, within the time limit. It may be empty.
   std::function<void(const std::string& node, Duration limit, OperationDone)> invite;
+  /// Above node.memory_mark, the first of these listings runs; calling another one resumes it.
+  std::deque<std::function<void()>> large_listings{};
   /// The latest creation time that this node has given to an ACL rule.
   WallMillis newest_acl_rule = 0;
 

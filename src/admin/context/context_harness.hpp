@@ -66,8 +66,10 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
         const auto next = std::move(queue_.front());
         queue_.pop_front();
         next();
+        if (after_step_) after_step_();
       }
       (void)control_->end_of_turn(now_);
+      if (after_step_) after_step_();
     } while (!queue_.empty() || !control_->jobs().idle());
   }
   void pass(Duration time) {
@@ -83,6 +85,7 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
         node::RetainRequest{mqtt::Message::make({.topic = topic, .payload = "x", .retain = true})}, now_);
   }
 
+  std::function<void()> after_step_;
   node::QueryReply worker_replies_[2];
   std::vector<mqtt::MessagePtr> published_;
   std::vector<node::Query> changes_;  ///< subscribe and unsubscribe; the client `known` is on worker 1

@@ -17,7 +17,7 @@ namespace meshmq::admin {
 
 /// Up to this many rows are not worth a change of threads.
 inline constexpr std::size_t few_rows = 100;
-/// Above node.memory_mark, a listing that needs more rows than this is refused.
+/// Above node.memory_mark, listings that need more rows than this run one at a time.
 inline constexpr std::size_t scarce_rows_max = 10'000;
 
 /// The rows from `first` up to `end`, which is excluded.
@@ -63,8 +63,8 @@ Listing<Row> listing_of(Cursor<Row> rows, std::size_t units_per_row = 0) {
   }};
 }
 
-/// Fails if a listing that holds this many rows must stop.
-Result<void> may_continue(const Context& context, const CallerGone& caller_gone, std::size_t rows, Now now);
+/// Fails if nobody waits for the listing any more.
+Result<void> may_continue(const CallerGone& caller_gone, Now now);
 /// For a request of another node, which gives up after a while.
 CallerGone peer_timeout(Now asked);
 /// Runs `work`, on another thread unless `rows` are few, then `done`. Only `done` may own or use objects of
@@ -100,7 +100,11 @@ class ListedRows {
     keep_first(window.end);
     std::vector<Row> rows = std::move(slices_.front());
     rows.erase(rows.begin(), split(rows, window.first));
-    if (less_ != nullptr) std::sort(rows.begin(), rows.end(), less_);
+    if (less_ != nullptr) {
+      std::sort(rows.begin(), rows.end(), less_);
+      // A row that moved within its table may have been read twice.
+      rows.erase(std::unique(rows.begin(), rows.end(), std::not_fn(less_)), rows.end());
+    }
     return {std::move(rows), total_};
   }
 
@@ -143,14 +147,30 @@ class ListingRun : public std::enable_shared_from_this<ListingRun<Row>> {
 
  private:
   void read(Budget& budget, Now now) {
-    if (auto may = may_continue(context_, caller_gone_, std::min(rows_.held(), window_.end), now); !may)
-      return process([this] { rows_ = ListedRows<Row>(nullptr); }, [this, may] { done_(may); });
+    if (auto may = may_continue(caller_gone_, now); !may)
+      return process([this] { rows_ = ListedRows<Row>(nullptr); }, [this, may] { finish(may); });
+    if (must_wait()) return;
     listing_.read(window_.end, budget, now, std::bind_front(&ListingRun::add, this->shared_from_this()));
+  }
+  bool must_wait() {
+    if (is_queued_ || std::min(rows_.held(), window_.end) <= scarce_rows_max ||
+        !context_.control.lacks_memory())
+      return false;
+    is_queued_ = true;
+    context_.large_listings.push_back(std::bind_front(&ListingRun::schedule, this->shared_from_this()));
+    return context_.large_listings.size() > 1;
+  }
+  void finish(const Result<void>& result) {
+    if (is_queued_) {
+      context_.large_listings.pop_front();
+      if (!context_.large_listings.empty()) context_.large_listings.front()();
+    }
+    done_(result);
   }
   void add(ListingSlice<Row> slice) {
     const bool is_last = slice.is_last;
     rows_.add(std::move(slice));
-    if (is_last) return process([this] { format_(rows_.take(window_)); }, [this] { done_({}); });
+    if (is_last) return process([this] { format_(rows_.take(window_)); }, [this] { finish({}); });
     if (rows_.held() / 2 < std::max(window_.end, scarce_rows_max)) return schedule();
     process([this] { rows_.keep_first(window_.end); }, [this] { schedule(); });
   }
@@ -166,6 +186,7 @@ class ListingRun : public std::enable_shared_from_this<ListingRun<Row>> {
   const Format format_;
   const Done done_;
   ListedRows<Row> rows_{listing_.less};
+  bool is_queued_ = false;
 };
 
 /// Passes the window's rows to `format`, which may run on another thread and must use only values of its own.

@@ -41,6 +41,17 @@ Listing<Row> worker_listing(Context& context, node::QueryKind kind,
   }};
 }
 
+Listing<node::Route> first_routes(node::Control& control) {
+  return {[&control, omitted = std::make_shared<std::size_t>(0), rows = Listing<node::Route>()](
+              std::size_t end, Budget& budget, Now now, const auto& take) mutable {
+    if (!rows.read) rows = listing_of(control.listing().first(end, *omitted, control.jobs()));
+    rows.read(end, budget, now, [&](ListingSlice<node::Route> slice) {
+      slice.omitted = *omitted;
+      take(std::move(slice));
+    });
+  }};
+}
+
 template <class Row>
 void insert_sorted(std::vector<Row>& rows, const std::vector<Row>& more) {
   for (const Row& row : more) rows.insert(std::ranges::upper_bound(rows, row), row);
@@ -49,7 +60,8 @@ void insert_sorted(std::vector<Row>& rows, const std::vector<Row>& more) {
 }  // namespace
 
 Listing<node::Route> route_listing(const Context& context, node::RouteListing::Wanted wanted) {
-  auto listing = listing_of(context.control.listing().scan(std::move(wanted)));
+  auto listing =
+      wanted ? listing_of(context.control.listing().scan(std::move(wanted))) : first_routes(context.control);
   listing.less = [](const node::Route& a, const node::Route& b) { return a < b; };
   return listing;
 }
@@ -78,7 +90,7 @@ Listing<broker::SubscriptionInfo> subscription_listing(
 
 void find_routes(Context& context, const std::string& topic, CallerGone caller_gone,
                  std::function<void(const Result<node::MatchedRoutes>&, Now)> done) {
-  auto step = [&context, caller_gone = std::move(caller_gone), done = std::move(done),
+  auto step = [caller_gone = std::move(caller_gone), done = std::move(done),
                rows = context.control.listing().match(topic),
                found = node::MatchedRoutes()](Budget& budget, Now now) mutable {
     const auto add = [&](const node::MatchedRoutes& more) {
@@ -87,7 +99,7 @@ void find_routes(Context& context, const std::string& topic, CallerGone caller_g
       insert_sorted(found.away, more.away);
       budget.spend(found.routes.size() + found.groups.size() + found.away.size());
     };
-    const auto may = may_continue(context, caller_gone, found.routes.size(), now);
+    const auto may = may_continue(caller_gone, now);
     if (may && !rows.advance(budget, add)) return false;
     done(may.map([&] { return std::move(found); }), now);
     return true;

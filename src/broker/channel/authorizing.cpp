@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/channel/refusal_reasons.hpp"
+#include "broker/channel/passes.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -209,7 +210,7 @@ void Authorizing::tick(Now now) {
 }
 
 void Authorizing::forget(const Forgetting& what, Now now) {
-  world_.channels.for_each([&](Channel& channel) {
+  const auto expire = [this, what, now](Channel& channel, Now) {
     CachedAuthorization* cached_auth = authorization_of(channel);
     if (cached_auth == nullptr) return;
     // A client that is accepted but not yet connected has no names to compare, so it is treated as a match.
@@ -222,7 +223,8 @@ void Authorizing::forget(const Forgetting& what, Now now) {
     cached_auth->retry_at = {};
     cached_auth->failing = false;
     enqueue(channel, now.mono);
-  });
+  };
+  world_.jobs.run("clearing cached rights", channel_pass(world_.channels, expire), now);
   tick(now);
 }
 

@@ -51,6 +51,7 @@ enum class PauseReason : std::uint16_t {
   pace = 128,      ///< backpressure from slow subscribers or low memory: see Pacing
   access = 256,    ///< its next packet waits for a backend: see Authorizing
   hook = 512,      ///< its last PUBLISH waits for a hook server: see Hooking
+  parts = 4096,    ///< a large SUBSCRIBE or UNSUBSCRIBE is being handled
 };
 inline constexpr std::uint16_t pending_subscribes_max = 64;
 

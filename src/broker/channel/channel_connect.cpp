@@ -52,12 +52,12 @@ bool has_own_mountpoint(const Config& config, const topic::ClientNames& names) {
 }
 
 /// A will keeps its `$delayed/<when>/` until it is published, so the mountpoint goes after that.
-std::optional<std::string_view> mounted_will(const Config& config, std::string_view mountpoint,
-                                             std::string_view name, Now now, std::string& storage) {
+std::optional<ShortView> mounted_will(const Config& config, std::string_view mountpoint,
+                                      std::string_view name, Now now, std::string& storage) {
   const auto delayed = config.delayed ? topic::parse_delayed(name, now.wall) : std::nullopt;
-  if (!delayed) return mounted_name(mountpoint, name, storage);
+  if (!delayed) return mounted(mountpoint, name, storage);
   const std::string delay(name.substr(0, name.size() - delayed->topic.size()));
-  return mounted_name(delay + std::string(mountpoint), delayed->topic, storage);
+  return mounted(delay + std::string(mountpoint), delayed->topic, storage);
 }
 
 bool will_topic_fits(const Config& config, const Channel& channel, std::string_view name,
@@ -575,7 +575,7 @@ mqtt::Connack Connecting::make_connack(const Config& config, const mqtt::Connect
   if (keep_alive(config, packet) != packet.keep_alive_s)
     connack.server_keep_alive_s = keep_alive(config, packet);
   // [MQTT-3.1.2-28]
-  if (packet.request_response_information) connack.response_information = config.response_information;
+  if (packet.request_response_information) connack.response_information = config.response_information.str();
   return connack;
 }
 

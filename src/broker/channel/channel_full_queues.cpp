@@ -1,27 +1,35 @@
 // Messages for which there is no more room on disk. They are refused on entry, because nothing that was
 // acknowledged may be dropped.
 
+#include "broker/channel/passes.hpp"
 #include "broker/channel/publishing.hpp"
 #include "broker/contract/lane_name.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
 
-LongQueues Publishing::long_queues(std::size_t bytes_min) const {
-  LongQueues found;
-  world_.sessions.for_each([&](const Session& session) {
-    if (!session.journal || !session.has_waiting() || (session.online && !session.queue->is_behind())) return;
-    found.longest_bytes = std::max(found.longest_bytes, session.queue->bytes());
-    if (session.queue->bytes() < bytes_min) return;
-    for (const SubscriptionRef& ref : session.subscriptions)
-      found.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
-    if (!session.shared) return;
-    for (const SharedRef& ref : *session.shared) {
-      if (const auto group = topic::parse_shared(ref.group->name->text()))
-        found.filters.emplace_back(group->filter);
-    }
-  });
-  return found;
+namespace {
+
+void add_long_queue(LongQueues& found, const Session& session, std::size_t bytes_min) {
+  if (!session.journal || !session.has_waiting() || (session.online && !session.queue->is_behind())) return;
+  found.longest_bytes = std::max(found.longest_bytes, session.queue->bytes());
+  if (session.queue->bytes() < bytes_min) return;
+  for (const SubscriptionRef& ref : session.subscriptions)
+    found.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
+  if (!session.shared) return;
+  for (const SharedRef& ref : *session.shared) {
+    if (const auto group = topic::parse_shared(ref.group->name->text()))
+      found.filters.emplace_back(group->filter);
+  }
+}
+
+}  // namespace
+
+void Publishing::long_queues(std::size_t bytes_min, Now now, std::function<void(LongQueues)> done) {
+  const auto found = std::make_shared<LongQueues>();
+  const auto add = [found, bytes_min](const Session& session) { add_long_queue(*found, session, bytes_min); };
+  const auto finish = [found, done = std::move(done)](Now) { done(std::move(*found)); };
+  world_.jobs.run("finding long queues", session_pass(world_.sessions, add, finish), now);
 }
 
 void Publishing::set_full_queues(const std::vector<std::string>& filters, bool here) {

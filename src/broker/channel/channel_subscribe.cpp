@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include <array>
 #include "broker/channel/refusal_reasons.hpp"
+#include "broker/channel/large_packet.hpp"
+#include "broker/channel/retained_form.hpp"
 #include "broker/channel/session_acl.hpp"
 #include "broker/channel/subscribing.hpp"
 #include "topic/filter.hpp"
@@ -21,8 +22,6 @@ namespace {
 constexpr Fatal too_large_to_answer{ReasonCode::packet_too_large,
                                     "the response exceeds the client's Maximum Packet Size",
                                     CloseReason::limit};
-
-constexpr std::size_t filter_bytes_max = 0xFFFF;
 
 // [MQTT-4.7.1-1], [MQTT-4.7.1-2], [MQTT-4.7.3-1], [MQTT-4.8.2-1], [MQTT-4.8.2-2]
 constexpr Fatal ill_formed_filter{ReasonCode::topic_filter_invalid, "invalid topic filter"};
@@ -88,67 +87,53 @@ void raise_packet(Events& events, const Session& session, const mqtt::Unsubscrib
                          .subscriptions = all});
 }
 
-/// How one subscription receives stored messages. It does not refer to the session, so it may be kept.
-class RetainedForm {
- public:
-  RetainedForm(const Delivery& delivery, const Session& session, SubscriptionOptions options,
-               std::uint64_t since)
-      : subscription_id_(options.subscription_id), since_(since) {
-    if (options.no_local) ignored_publisher_ = session.client_id.str();
-    for (std::size_t qos = 0; qos < qos_.size(); ++qos)
-      qos_[qos] = delivery.qos_for(session, static_cast<mqtt::QoS>(qos), options.qos());
-  }
-
-  std::optional<Outgoing> operator()(const FreshValues& fresh, const mqtt::MessagePtr& stored) const {
-    const FreshValues::Value* newer = fresh.newer_than(*stored);
-    if (newer != nullptr && (newer->number > since_ || newer->message->payload().empty()))
-      return std::nullopt;
-    const mqtt::MessagePtr& message = newer == nullptr ? stored : newer->message;
-    if (!ignored_publisher_.empty() && message->publisher() == ignored_publisher_) return std::nullopt;
-    // [MQTT-3.3.1-8]
-    return Outgoing{message, SubscriptionIds(subscription_id_),
-                    qos_[static_cast<std::size_t>(message->qos())], true};
-  }
-
- private:
-  std::uint32_t subscription_id_;
-  std::uint64_t since_;
-  std::string ignored_publisher_;
-  std::array<mqtt::QoS, 3> qos_{};  ///< by the message's QoS
-};
-
 }  // namespace
 
 Verdict Subscribing::handle(Channel& channel, const mqtt::Subscribe& packet) {
-  Session& session = *channel.session;
-  if (const Verdict fatal = check_available(channel, packet)) return fatal;
-  raise_packet(world_.observation.events, session, packet);
+  if (!PacketSender::fits_codes(channel, packet.subscriptions.size())) return too_large_to_answer;
+  const bool is_large = LargePacket::is_large(channel, packet);
+  if (const Verdict fatal = is_large ? Verdict() : check_available(channel, packet)) return fatal;
+  raise_packet(world_.observation.events, *channel.session, packet);
+  if (is_large) return LargePacket::start(*this, channel, packet);
+  if (const Verdict fatal = check_allowed(channel, packet)) return fatal;
+  const SubscribeToken token = world_.next_subscribe_token();
+  Pending pending{channel.conn, channel.generation, packet.packet_id, {}, {}};
+  std::vector<SubscribeFilter> filters;
+  filters.reserve(packet.subscriptions.size());
+  pending.accepted.reserve(packet.subscriptions.size());
+  subscribe_all(*channel.session, packet, token, pending, filters);
+  acknowledge(channel, token, std::move(pending), std::move(filters));
+  return std::nullopt;
+}
+
+Verdict Subscribing::check_allowed(Channel& channel, const mqtt::Subscribe& packet) {
   if (channel.zone->acl_deny_disconnect && any_forbidden(channel, packet)) {
     ++world_.metrics.packets_subscribe_error;
     ++world_.metrics.packets_subscribe_auth_error;
     return Fatal{ReasonCode::not_authorized, "subscription denied by the ACL (acl_deny_action = disconnect)",
                  CloseReason::not_authorized};
   }
-  const SubscribeToken token = world_.next_subscribe_token();
-  Pending pending{channel.conn, channel.generation, packet.packet_id, {}, {}};
-  std::vector<SubscribeFilter> filters;
-  filters.reserve(packet.subscriptions.size());
-  pending.accepted.reserve(packet.subscriptions.size());
+  return std::nullopt;
+}
+
+void Subscribing::subscribe_all(Session& session, const mqtt::Subscribe& packet, SubscribeToken token,
+                                Pending& pending, std::vector<SubscribeFilter>& filters) {
   for (const mqtt::Subscription& wanted : packet.subscriptions) {
     pending.codes.push_back(subscribe(session, wanted, packet.subscription_id, token, pending, filters));
     if (world_.observation.watching())
       raise_subscribed(world_.observation.events, session, wanted, pending.codes.back(),
                        packet.user_properties.encoded());
   }
+  if (world_.observation.tracing.on())
+    trace(session, packet, std::span(pending.codes).last(packet.subscriptions.size()));
+}
+
+void Subscribing::acknowledge(Channel& channel, SubscribeToken token, Pending pending,
+                              std::vector<SubscribeFilter> filters) {
   count_refusals(pending.codes);
-  if (world_.observation.tracing.on()) trace(session, packet, pending.codes);
   // [MQTT-3.8.4-1] Nothing to wait for: every filter was refused.
-  if (filters.empty()) {
-    world_.sender.suback(channel, packet.packet_id, pending.codes, pending.text);
-    return std::nullopt;
-  }
+  if (filters.empty()) return world_.sender.suback(channel, *pending.packet_id, pending.codes, pending.text);
   ask_router(channel, token, std::move(pending), std::move(filters));
-  return std::nullopt;
 }
 
 void Subscribing::subscribe_automatically(Channel& channel) {
@@ -220,10 +205,15 @@ bool Subscribing::awaits_group(const Channel& channel) const {
          });
 }
 
-std::string_view Subscribing::real_filter(const Session& session, std::string_view filter) {
+std::optional<ShortView> Subscribing::real_filter(const Session& session, std::string_view filter) {
   filter = topic::rewritten(world_.config.rewrite_subscribe, filter, {session.client_id, session.username},
                             rewritten_);
-  return mounted(session.view.get(), filter, mounted_);
+  return mounted(session.mountpoint(), filter, mounted_);
+}
+
+std::string Subscribing::real_group(const Session& session, const topic::SharedFilter& shared) {
+  const auto filter = real_filter(session, shared.filter);
+  return filter ? topic::shared_name({shared.group, *filter}) : std::string();
 }
 
 bool Subscribing::any_forbidden(Channel& channel, const mqtt::Subscribe& packet) {
@@ -251,7 +241,7 @@ void Subscribing::count_refusals(const std::vector<ReasonCode>& codes) {
 }
 
 void Subscribing::trace(const Session& session, const mqtt::Subscribe& packet,
-                        const std::vector<ReasonCode>& codes) const {
+                        std::span<const ReasonCode> codes) const {
   for (std::size_t i = 0; i < codes.size(); ++i) {
     const mqtt::Subscription& wanted = packet.subscriptions[i];
     world_.observation.tracing.write(LogLevel::info, about(session, wanted.filter),
@@ -262,7 +252,6 @@ void Subscribing::trace(const Session& session, const mqtt::Subscribe& packet,
 
 Verdict Subscribing::check_available(const Channel& channel, const mqtt::Subscribe& packet) {
   const Config& config = *channel.zone;
-  if (!PacketSender::fits_codes(channel, packet.subscriptions.size())) return too_large_to_answer;
   if (packet.subscription_id != 0 && !config.subscription_identifier) {
     return Fatal{ReasonCode::subscription_identifiers_not_supported,
                  "subscription identifiers are disabled by mqtt.subscription_identifier"};
@@ -330,8 +319,9 @@ ReasonCode Subscribing::add(Session& session, const mqtt::Subscription& wanted, 
                             SubscribeToken token, Pending& pending, std::vector<SubscribeFilter>& filters) {
   const ReasonCode refusal = check(session, wanted.filter, wanted.qos, /*shared=*/false, pending);
   if (refusal != ReasonCode::success) return refusal;
-  const std::string_view filter = real_filter(session, wanted.filter);
-  if (filter.size() > filter_bytes_max) return ReasonCode::topic_filter_invalid;
+  const auto real = real_filter(session, wanted.filter);
+  if (!real) return ReasonCode::topic_filter_invalid;
+  const ShortView filter = *real;
   if (at_limit(session) && !world_.subscriptions.contains(session, filter))
     return refuse_more(session, pending);
 
@@ -372,11 +362,9 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
                                    /*shared=*/true, pending);
   if (refusal != ReasonCode::success) return refusal;
   const DeclaredQueue* queue = queues == nullptr ? nullptr : queues->named_by(*shared, session.mountpoint());
-  std::string name = queue != nullptr
-                         ? consumer_group(*queue)
-                         : topic::shared_name({shared->group, real_filter(session, shared->filter)});
+  std::string name = queue != nullptr ? consumer_group(*queue) : real_group(session, *shared);
   // A mountpoint without a final `/` makes a leading wildcard invalid.
-  if (name.size() > filter_bytes_max || !topic::parse_shared(name)) return ReasonCode::topic_filter_invalid;
+  if (!ShortView::of(name) || !topic::parse_shared(name)) return ReasonCode::topic_filter_invalid;
   if (at_limit(session) && !world_.groups.contains(session, name)) return refuse_more(session, pending);
   if (exclusive) {
     return join_exclusively(session, std::move(name), wanted, subscription_id, pending, filters);
@@ -437,13 +425,16 @@ void Subscribing::done(SubscribeToken token, std::vector<std::vector<mqtt::Messa
   --world_.subscribes_pending;
   forget_claims(pending, token);
   for (const Accepted& accepted : pending.accepted) {
+    if (pending.routed) break;
     if (SubscriberList* list = world_.subscriptions.find(accepted.filter)) list->route_known(token);
   }
-  finish(pending, std::move(retained), now);
+  finish(pending, retained, now);
+  for (auto& unsent : retained) world_.jobs.release(std::move(unsent));
+  if (pending.next_part) pending.next_part();
   if (world_.subscribes_pending == 0) world_.dispatcher.fresh().watch(false);
 }
 
-void Subscribing::finish(Pending& pending, std::vector<std::vector<mqtt::MessagePtr>> retained, Now now) {
+void Subscribing::finish(Pending& pending, std::vector<std::vector<mqtt::MessagePtr>>& retained, Now now) {
   Channel* channel = world_.channels.find(pending.conn, pending.generation);
   if (channel == nullptr || channel->state != ChannelState::connected) return answer_operator(pending);
   if (--channel->pending_subscribes < pending_subscribes_max) {
@@ -460,7 +451,7 @@ void Subscribing::finish(Pending& pending, std::vector<std::vector<mqtt::Message
   answer_operator(pending);
   for (std::size_t i = 0; i < pending.accepted.size() && i < retained.size(); ++i) {
     if (!pending.accepted[i].retained) continue;
-    send_retained(*channel->session, pending.accepted[i].filter, std::move(retained[i]), pending.since, now);
+    send_retained(*channel->session, pending.accepted[i].filter, retained[i], pending.since, now);
   }
 }
 
@@ -476,7 +467,7 @@ const SubscriptionOptions* Subscribing::options_of(Session& session, const std::
 }
 
 void Subscribing::send_retained(Session& session, const std::string& filter,
-                                std::vector<mqtt::MessagePtr> messages, std::uint64_t since, Now now) {
+                                std::vector<mqtt::MessagePtr>& messages, std::uint64_t since, Now now) {
   if (messages.empty()) return;
   const SubscriptionOptions* found = options_of(session, filter);
   // Unsubscribed in the meantime.
@@ -494,28 +485,19 @@ void Subscribing::send_retained(Session& session, const std::string& filter,
     return;
   }
   if (!session.retained_backlog) session.retained_backlog = std::make_unique<RetainedBacklog>();
-  session.retained_backlog->push_batch(std::move(messages), std::bind_front(form, fresh));
+  session.retained_backlog->push_batch(std::move(messages), std::bind_front(form, fresh), &world_.jobs);
   world_.delivery.pump(session, now);
 }
 
 Verdict Subscribing::handle(Channel& channel, const mqtt::Unsubscribe& packet) {
   if (!PacketSender::fits_codes(channel, packet.filters.size())) return too_large_to_answer;
-  if (channel.zone->strict && !std::all_of(packet.filters.begin(), packet.filters.end(), is_well_formed))
-    return ill_formed_filter;
+  const bool is_large = LargePacket::is_large(packet);
+  if (const Verdict fatal = is_large ? Verdict() : check_available(channel, packet)) return fatal;
   raise_packet(world_.observation.events, *channel.session, packet);
+  if (is_large) return LargePacket::start(*this, channel, packet);
   std::vector<ReasonCode> codes;
   routes_changed_ = false;
-  for (const std::string_view filter : packet.filters) {
-    Events& events = world_.observation.events;
-    const std::string_view properties = packet.user_properties.encoded();
-    raise_subscription(events, mqtt::EventKind::client_unsubscribe, *channel.session, {filter}, properties);
-    codes.push_back(unsubscribe_for(channel, filter));
-    if (codes.back() == ReasonCode::success)
-      raise_subscription(events, mqtt::EventKind::session_unsubscribed, *channel.session, {filter},
-                         properties);
-    world_.observation.tracing.write(LogLevel::info, about(*channel.session, filter),
-                                     "UNSUBSCRIBE: filter='{}': {}", filter, to_string(codes.back()));
-  }
+  unsubscribe_all(channel, packet, codes);
   if (!routes_changed_) {
     world_.sender.unsuback(channel, packet.packet_id, codes);
     return std::nullopt;
@@ -527,9 +509,31 @@ Verdict Subscribing::handle(Channel& channel, const mqtt::Unsubscribe& packet) {
   return std::nullopt;
 }
 
+Verdict Subscribing::check_available(const Channel& channel, const mqtt::Unsubscribe& packet) {
+  if (channel.zone->strict && !std::ranges::all_of(packet.filters, is_well_formed)) return ill_formed_filter;
+  return std::nullopt;
+}
+
+void Subscribing::unsubscribe_all(Channel& channel, const mqtt::Unsubscribe& packet,
+                                  std::vector<ReasonCode>& codes) {
+  for (const std::string_view filter : packet.filters) {
+    Events& events = world_.observation.events;
+    const std::string_view properties = packet.user_properties.encoded();
+    raise_subscription(events, mqtt::EventKind::client_unsubscribe, *channel.session, {filter}, properties);
+    codes.push_back(unsubscribe_for(channel, filter));
+    if (codes.back() == ReasonCode::success)
+      raise_subscription(events, mqtt::EventKind::session_unsubscribed, *channel.session, {filter},
+                         properties);
+    world_.observation.tracing.write(LogLevel::info, about(*channel.session, filter),
+                                     "UNSUBSCRIBE: filter='{}': {}", filter, to_string(codes.back()));
+  }
+}
+
 ReasonCode Subscribing::unsubscribe(Session& session, std::string_view filter) {
   if (!topic::is_valid_filter(filter)) return ReasonCode::topic_filter_invalid;
-  filter = real_filter(session, filter);
+  const auto real = real_filter(session, filter);
+  if (!real) return ReasonCode::no_subscription_existed;
+  filter = *real;
   const auto result = world_.subscriptions.unsubscribe(session, filter);
   if (result == SubscriptionTable::Unsubscribed::was_last) {
     world_.node.router.unroute(filter);
@@ -545,7 +549,7 @@ ReasonCode Subscribing::leave(Session& session, std::string_view filter) {
   const auto shared = topic::parse_shared(filter);
   if (!shared) return ReasonCode::topic_filter_invalid;
   std::string name = joined_consumer_group(session, *shared);
-  if (name.empty()) name = topic::shared_name({shared->group, real_filter(session, shared->filter)});
+  if (name.empty()) name = real_group(session, *shared);
   const bool exclusive = shared->group == topic::exclusive_group;
   const bool asked = exclusive && give_up_claims(session.client_id, name);
   const auto weight = world_.groups.leave(session, name);

@@ -37,6 +37,8 @@ class ChannelTable {
     return channel != nullptr && channel->generation == generation ? channel : nullptr;
   }
   std::size_t size() const { return size_; }
+  /// All ConnIds are below this.
+  std::size_t id_limit() const { return channels_.size(); }
   /// In ConnId order. `visit` may close channels, but not erase them.
   template <class Visit>
   void for_each(Visit&& visit) {

@@ -84,9 +84,10 @@ void PacketSender::disconnect(Channel& channel, mqtt::ReasonCode reason, std::st
 
 std::string_view PacketSender::reference(const Channel& channel, mqtt::ReasonCode reason) const {
   constexpr std::size_t rest_of_packet = 32;
-  const bool fits = channel.packet_bytes_max >= config_.server_reference.size() + rest_of_packet;
-  return reason == mqtt::ReasonCode::use_another_server && fits ? std::string_view(config_.server_reference)
-                                                                : std::string_view();
+  const bool fits = channel.packet_bytes_max >= config_.server_reference.str().size() + rest_of_packet;
+  return reason == mqtt::ReasonCode::use_another_server && fits
+             ? std::string_view(config_.server_reference.str())
+             : std::string_view();
 }
 
 bool PacketSender::fits(const Channel& channel, const mqtt::Connack& packet, Version version) {

@@ -134,8 +134,7 @@ inline bool PublishChecks::is_rewritten_well(Way& way) {
 
 inline bool PublishChecks::is_mounted_well(Way& way) {
   if (way.publisher.channel == nullptr || !way.publisher.channel->session->view) return true;
-  const auto name =
-      mounted_name(way.publisher.channel->session->view->mountpoint, way.target.topic, mounted_);
+  const auto name = mounted(way.publisher.channel->session->view->mountpoint, way.target.topic, mounted_);
   if (!name) return end_connection(way.target, way.listener, too_long);
   way.target.topic = *name;
   return true;

@@ -69,7 +69,7 @@ class Publishing {
   /// The connection is ending: the client has no PUBREC for unrouted messages, and will send them again.
   void cancel_inbound_qos2(Session& session);
   /// [node.session_store_max] The queues of durable sessions that hold at least `bytes_min` bytes.
-  LongQueues long_queues(std::size_t bytes_min) const;
+  void long_queues(std::size_t bytes_min, Now now, std::function<void(LongQueues)> done);
   /// QoS 1 and 2 messages that match these filters are refused. `here`: this node is among the full ones.
   void set_full_queues(const std::vector<std::string>& filters, bool here);
   /// While this is set, Router::lacks_room_for_hints() is checked for each QoS 1 and 2 message.

@@ -224,7 +224,14 @@ bool SessionLife::outlives_expiry(const Session& session, Now now) const {
 }
 
 void SessionLife::tick(Now now) {
+  if (world_.sessions.due(now.mono) != nullptr && !std::exchange(handling_due_, true))
+    world_.jobs.run("session deadlines", std::bind_front(&SessionLife::handle_due, this), now);
+}
+
+bool SessionLife::handle_due(Budget& budget, Now now) {
   while (Session* session = world_.sessions.due(now.mono)) {
+    if (budget.exhausted()) return false;
+    budget.spend(Budget::heavy_row + session->subscription_count());
     if (outlives_expiry(*session, now)) {
       publish_will(*session, now);
       world_.sessions.schedule_at(*session, now.mono + std::chrono::seconds(2));
@@ -238,6 +245,8 @@ void SessionLife::tick(Now now) {
     world_.delivery.sweep(*session, now);
     world_.sessions.schedule(*session);
   }
+  handling_due_ = false;
+  return true;
 }
 
 void SessionLife::leave_groups(Session& session) {

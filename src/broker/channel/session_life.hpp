@@ -78,6 +78,8 @@ class SessionLife {
   /// The subscriptions, and the messages, removed in one turn: less than a millisecond of work.
   static constexpr std::size_t slice = 256;
 
+  /// False: more deadlines are due.
+  bool handle_due(Budget& budget, Now now);
   /// Each call tears down at most one slice of the session; false: more remains.
   bool unsubscribe_some(Session& session);
   bool take_apart(Session& session);
@@ -94,6 +96,7 @@ class SessionLife {
   Publishing& publishing_;
   Presence& presence_;
   bool keeps_expired_ = false;
+  bool handling_due_ = false;
   std::deque<std::unique_ptr<Session>> ending_;
 };
 

@@ -50,6 +50,8 @@ class Subscribing {
   void lose_exclusive(std::string_view name, std::string_view client_id, std::string_view winner, Now now);
 
  private:
+  class LargePacket;
+
   /// A pending request for an exclusive subscription.
   struct PendingClaim {
     SubscriptionOptions options;
@@ -79,15 +81,26 @@ class Subscribing {
     bool groups = false;      ///< it includes shared or exclusive subscriptions
     Outcome outcome{};        ///< reports to an operator instead
     std::uint64_t since = 0;  ///< FreshValues::last() when it arrived
+    bool routed = false;      ///< a LargePacket has added its routes
+    std::function<void()> next_part{};
   };
 
-  /// Rejects what CONNACK declared unavailable ([MQTT5 3.2.2.3.11 - 13]), what is never allowed, and requests
-  /// whose response could not be sent.
+  /// Rejects what CONNACK declared unavailable ([MQTT5 3.2.2.3.11 - 13]), and what is never allowed.
   static Verdict check_available(const Channel& channel, const mqtt::Subscribe& packet);
+  static Verdict check_available(const Channel& channel, const mqtt::Unsubscribe& packet);
+  Verdict check_allowed(Channel& channel, const mqtt::Subscribe& packet);
+  /// Both append the results of the packet's filters.
+  void subscribe_all(Session& session, const mqtt::Subscribe& packet, SubscribeToken token, Pending& pending,
+                     std::vector<SubscribeFilter>& filters);
+  void unsubscribe_all(Channel& channel, const mqtt::Unsubscribe& packet,
+                       std::vector<mqtt::ReasonCode>& codes);
+  /// Sends SUBACK when the cluster has the routes.
+  void acknowledge(Channel& channel, SubscribeToken token, Pending pending,
+                   std::vector<SubscribeFilter> filters);
   bool any_forbidden(Channel& channel, const mqtt::Subscribe& packet);
   void count_refusals(const std::vector<mqtt::ReasonCode>& codes);
   void trace(const Session& session, const mqtt::Subscribe& packet,
-             const std::vector<mqtt::ReasonCode>& codes) const;
+             std::span<const mqtt::ReasonCode> codes) const;
   mqtt::ReasonCode check(const Session& session, std::string_view filter, mqtt::QoS qos, bool shared,
                          Pending& pending);
   bool at_limit(const Session& session) const;
@@ -114,7 +127,7 @@ class Subscribing {
   void deny(Pending& pending, Accepted& accepted, mqtt::ReasonCode code, std::string_view text);
   /// A granted subscription may be lost or given up before SUBACK is sent.
   void check_memberships(Pending& pending, const Session& session);
-  void finish(Pending& pending, std::vector<std::vector<mqtt::MessagePtr>> retained, Now now);
+  void finish(Pending& pending, std::vector<std::vector<mqtt::MessagePtr>>& retained, Now now);
   void answer_operator(const Pending& pending);
   void index_claims(const Pending& pending, SubscribeToken token);
   void forget_claims(const Pending& pending, SubscribeToken token);
@@ -126,13 +139,15 @@ class Subscribing {
   bool give_up_claims(std::string_view client_id, std::string_view name);
   const SubscriptionOptions* options_of(Session& session, const std::string& filter);
   /// The filter as the broker stores it: rewritten, and below the mountpoint.
-  std::string_view real_filter(const Session& session, std::string_view filter);
+  std::optional<ShortView> real_filter(const Session& session, std::string_view filter);
+  /// The same for the name of a group; empty if its filter is too long.
+  std::string real_group(const Session& session, const topic::SharedFilter& shared);
   void ask_router(Channel& channel, SubscribeToken token, Pending pending,
                   std::vector<SubscribeFilter> filters);
   mqtt::ReasonCode unsubscribe(Session& session, std::string_view filter);
   mqtt::ReasonCode leave(Session& session, std::string_view filter);
   /// `since`: the session has already received what FreshValues recorded after that.
-  void send_retained(Session& session, const std::string& filter, std::vector<mqtt::MessagePtr> messages,
+  void send_retained(Session& session, const std::string& filter, std::vector<mqtt::MessagePtr>& messages,
                      std::uint64_t since, Now now);
 
   World& world_;

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/hash.hpp"
+#include "base/jobs.hpp"
 #include "base/log.hpp"
 #include "base/random.hpp"
 #include "broker/channel/access.hpp"
@@ -73,6 +74,7 @@ struct World {
   bool paused = false;      ///< see Clients::pause()
   bool turns_away = false;  ///< new connections are refused
   Allowance allowance;      ///< memory allowance of each client
+  Jobs jobs;                ///< outlives the sessions, which leave their retained messages to it
   ChannelTable channels;
   TimerWheel timers;
   SessionRegistry sessions;

@@ -64,8 +64,13 @@ struct SubscriptionInfo {
 
 /// How far a listing has got in one worker's sessions.
 struct ListingProgress {
-  std::size_t next_shard = 0;
-  std::size_t omitted = 0;  ///< wanted rows that were beyond Selection::rows_max in their slice
+  std::string next_client{};
+  /// How many ordinary and shared subscriptions of that client are still to be read; SIZE_MAX: all.
+  std::size_t ordinary_left = SIZE_MAX;
+  std::size_t shared_left = SIZE_MAX;
+  std::size_t found = 0;    ///< wanted rows so far
+  std::size_t visited = 0;  ///< sessions and subscriptions so far
+  std::size_t omitted = 0;  ///< wanted rows beyond Selection::rows_max, which are only counted
   bool complete = false;
 };
 

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/short_string.hpp"
 #include "base/time.hpp"
 #include "broker/contract/auto_subscription.hpp"
 #include "broker/contract/flapping.hpp"
@@ -39,7 +40,7 @@ struct Config {
   bool ignore_loop_deliver = false;                         ///< mqtt.ignore_loop_deliver (3.x clients)
   bool check_payload_format = false;                        ///< mqtt.check_payload_format
   bool check_property_text = false;                         ///< mqtt.check_property_text
-  std::string response_information = {};                    ///< mqtt.response_information
+  ShortString response_information = {};                    ///< mqtt.response_information
   bool retain_available = true;                             ///< mqtt.retain_available
   bool wildcard_subscription = true;                        ///< mqtt.wildcard_subscription
   bool shared_subscription = true;                          ///< mqtt.shared_subscription
@@ -90,7 +91,7 @@ struct Config {
   std::string mountpoint = {};                 ///< zone.*.mountpoint; %c client id, %u user name
   std::size_t output_bytes_max = 1024 * 1024;  ///< node: listener.*.high_watermark, waiting for a slow client
   std::string node_name = {};                  ///< node: node.name; set by its owner
-  std::string server_reference = {};           ///< node: cluster.server_reference; set by its owner
+  ShortString server_reference = {};           ///< node: cluster.server_reference; set by its owner
   bool presence = false;                       ///< node: module.presence
   mqtt::QoS presence_qos = mqtt::QoS::at_least_once;         ///< node: module.presence.qos
   bool delayed = true;                                       ///< node: module.delayed

@@ -46,6 +46,9 @@ class ZoneHistory {
     std::erase_if(settings_, unused);
     std::erase_if(substitutes_, [&](const auto& item) { return !used.contains(&item.second); });
   }
+  void add_substitutes(std::set<const Config*>& used) const {
+    for (const auto& [saved, made] : substitutes_) used.insert(&made);
+  }
   std::size_t size() const { return settings_.size(); }
 
  private:

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string_view>
 
 #include "base/time.hpp"
@@ -89,8 +90,16 @@ class Delivery {
   static bool keeps_surplus(const Session& session) {
     return session.journal && session.zone->keeps_surplus();
   }
+  /// What a pass over the sessions has found.
+  struct SurplusSurvey {
+    std::uint64_t bytes_max = 0;
+    std::map<std::pair<std::uint64_t, std::string>, Surplus, std::greater<>> longest{};  ///< by bytes and ID
+    Surplus others{};
+
+    void add(const Session& session);
+  };
   /// Evicts a portion of the surplus above `bytes_max` of each queue. Returns the surplus that remains.
-  Surplus trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now);
+  Surplus trim_surplus(const SurplusSurvey& survey, Shortage shortage, Now now);
   /// The number of messages that have become surplus since the last call.
   std::uint64_t take_surplus_growth() { return std::exchange(surplus_growth_, 0); }
   /// While set, messages only change queues: see SharedPick::requeued.

@@ -102,24 +102,27 @@ void Delivery::enforce_length(Session& session, std::uint16_t priority, bool spa
   if (keeps_surplus(session)) ++surplus_growth_;
 }
 
-Surplus Delivery::trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now) {
+void Delivery::SurplusSurvey::add(const Session& session) {
+  constexpr std::size_t longest_max = 4096;
+  const Surplus surplus = surplus_of(session);
+  if (surplus.bytes <= bytes_max) return others.add(surplus);
+  longest[{surplus.bytes, session.client_id.str()}] = surplus;
+  if (longest.size() > longest_max) others.add(longest.extract(std::prev(longest.end())).mapped());
+}
+
+Surplus Delivery::trim_surplus(const SurplusSurvey& survey, Shortage shortage, Now now) {
   constexpr std::size_t pages_per_call = 4;
-  Surplus remaining;
-  std::vector<std::pair<std::uint64_t, std::string_view>> longest;
-  sessions_.for_each([&](const Session& session) {
-    const Surplus surplus = surplus_of(session);
-    if (surplus.bytes <= bytes_max) return remaining.add(surplus);
-    longest.emplace_back(surplus.bytes, session.client_id.view());
-  });
-  std::ranges::sort(longest, std::greater());
+  Surplus remaining = survey.others;
   const Discard why = shortage == Shortage::store  ? Discard::store
                       : shortage == Shortage::disk ? Discard::disk
                                                    : Discard::memory;
   std::size_t left = pages_per_call * config_.paging.bulk.messages;
-  for (const auto& [bytes, client_id] : longest) {
-    Session& session = *sessions_.find(client_id);
+  for (const auto& [key, surveyed] : survey.longest) {
+    Session* found = sessions_.find(key.second);
+    if (found == nullptr || surplus_of(*found).queues == 0) continue;
+    Session& session = *found;
     if (left != 0) journal_.change_window(session, Urgency::urgent);
-    for (; left != 0 && surplus_of(session).bytes > bytes_max; --left)
+    for (; left != 0 && surplus_of(session).bytes > survey.bytes_max; --left)
       drop_evicted(session, session.queue->evict_beyond(session.zone->queue_messages_max), why, now);
     remaining.add(surplus_of(session));
   }

@@ -7,13 +7,32 @@
 
 namespace meshmq::broker {
 
-SharedGroup* SharedGroups::find(std::string_view name) {
-  const auto it = groups_.find(name);
-  return it == groups_.end() ? nullptr : it->second.get();
+SharedGroups::~SharedGroups() {
+  groups_.for_each([](const SharedGroup* group) { delete group; });
 }
 
-std::uint32_t* SharedGroups::index_in(Session& session, const SharedGroup& group) {
+SharedGroup* SharedGroups::find(std::string_view name) {
+  const auto* slot =
+      groups_.find(key_of(name), [name](const SharedGroup* group) { return group->name->text() == name; });
+  return slot == nullptr ? nullptr : slot->payload;
+}
+
+GroupWeight SharedGroups::drop_if_empty(SharedGroup& group) {
+  const GroupWeight weight = group.weight();
+  if (weight.total != 0) return weight;
+  groups_.erase(
+      *groups_.find(key_of(group.name->text()), [&](const SharedGroup* one) { return one == &group; }));
+  delete &group;
+  return weight;
+}
+
+/// Searches the shorter of the two lists.
+std::uint32_t* SharedGroups::index_in(const Session& session, const SharedGroup& group) {
   if (!session.shared) return nullptr;
+  if (group.members.size() < session.shared->size()) {
+    const auto member = std::ranges::find(group.members, &session, &GroupMember::session);
+    return member == group.members.end() ? nullptr : &(*session.shared)[member->position].index;
+  }
   const auto it = std::find_if(session.shared->begin(), session.shared->end(),
                                [&](const SharedRef& ref) { return ref.group == &group; });
   return it == session.shared->end() ? nullptr : &it->index;
@@ -21,19 +40,17 @@ std::uint32_t* SharedGroups::index_in(Session& session, const SharedGroup& group
 
 bool SharedGroups::contains(const Session& session, std::string_view name) {
   const SharedGroup* group = find(name);
-  if (group == nullptr || !session.shared) return false;
-  return std::any_of(session.shared->begin(), session.shared->end(),
-                     [&](const SharedRef& ref) { return ref.group == group; });
+  return group != nullptr && index_in(session, *group) != nullptr;
 }
 
 SharedGroups::Joined SharedGroups::join(Session& session, std::string_view name,
                                         SubscriptionOptions options) {
-  auto it = groups_.find(name);
-  if (it == groups_.end()) {
-    it = groups_.emplace(std::string(name), std::make_unique<SharedGroup>()).first;
-    it->second->name = GroupName::make(name);
+  SharedGroup* found = find(name);
+  if (found == nullptr) {
+    found = groups_.insert(key_of(name)).payload = new SharedGroup();
+    found->name = GroupName::make(name);
   }
-  SharedGroup& group = *it->second;
+  SharedGroup& group = *found;
   if (const std::uint32_t* index = index_in(session, group)) {
     group.members[*index].options = options;
     return {group, false};
@@ -44,15 +61,16 @@ SharedGroups::Joined SharedGroups::join(Session& session, std::string_view name,
   session.shared->push_back({&group, index});
   group.members.push_back({&session, options, position, ++group.last_id});
   ++size_;
+  if (session.listed) ++listed_balance_;
   move(group, index, session.online);
   return {group, true};
 }
 
 std::optional<GroupWeight> SharedGroups::leave(Session& session, std::string_view name) {
-  const auto it = groups_.find(name);
-  std::uint32_t* index = it == groups_.end() ? nullptr : index_in(session, *it->second);
+  SharedGroup* found = find(name);
+  std::uint32_t* index = found == nullptr ? nullptr : index_in(session, *found);
   if (index == nullptr) return std::nullopt;
-  SharedGroup& group = *it->second;
+  SharedGroup& group = *found;
   move(group, *index, false);
   swap(group, *index, static_cast<std::uint32_t>(group.members.size() - 1));
   const std::uint32_t position = group.members.back().position;
@@ -65,18 +83,15 @@ std::optional<GroupWeight> SharedGroups::leave(Session& session, std::string_vie
   }
   if (session.shared->empty()) session.shared.reset();
   --size_;
-  const GroupWeight weight = group.weight();
-  if (weight.total == 0) groups_.erase(it);
-  return weight;
+  if (session.listed) --listed_balance_;
+  return drop_if_empty(group);
 }
 
 GroupWeight SharedGroups::departed(std::string_view name) {
-  const auto it = groups_.find(name);
-  MESHMQ_ASSERT(it != groups_.end() && it->second->departing != 0, "no member of the group is departing");
-  --it->second->departing;
-  const GroupWeight weight = it->second->weight();
-  if (weight.total == 0) groups_.erase(it);
-  return weight;
+  SharedGroup* group = find(name);
+  MESHMQ_ASSERT(group != nullptr && group->departing != 0, "no member of the group is departing");
+  --group->departing;
+  return drop_if_empty(*group);
 }
 
 void SharedGroups::swap(SharedGroup& group, std::uint32_t a, std::uint32_t b) {

@@ -8,7 +8,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "base/hash.hpp"
@@ -17,6 +16,7 @@
 #include "broker/contract/shared_pick.hpp"
 #include "broker/delivery/subscription_table.hpp"
 #include "broker/session/session.hpp"
+#include "topic/sharded_slots.hpp"
 
 namespace meshmq::broker {
 
@@ -48,7 +48,10 @@ struct SharedGroup {
 class SharedGroups {
  public:
   /// `seed` keys the hash: clients choose the names.
-  explicit SharedGroups(std::uint64_t seed) : groups_(0, NameHash{seed}) {}
+  explicit SharedGroups(std::uint64_t seed) : seed_(seed) {}
+  ~SharedGroups();
+  SharedGroups(const SharedGroups&) = delete;
+  SharedGroups& operator=(const SharedGroups&) = delete;
 
   struct Joined {
     SharedGroup& group;
@@ -87,27 +90,30 @@ class SharedGroups {
   /// In no order.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (const auto& [name, group] : groups_) visit(*group);
+    groups_.for_each([&](SharedGroup* group) { visit(*group); });
   }
   SharedGroup* find(std::string_view name);
   bool contains(const Session& session, std::string_view name);
   /// Memberships.
   std::size_t size() const { return size_; }
+  /// Those added less those removed while their sessions were Session::listed.
+  std::ptrdiff_t listed_balance() const { return listed_balance_; }
 
  private:
-  struct NameHash {
-    using is_transparent = void;
-    std::uint64_t seed;
-    std::size_t operator()(std::string_view name) const { return hash_bytes(name, seed); }
-  };
+  using Groups = topic::ShardedSlots<SharedGroup*>;
 
+  std::uint64_t key_of(std::string_view name) const { return Groups::to_key(hash_bytes(name, seed_)); }
+  /// Returns the group's weight, and destroys the group if that is 0.
+  GroupWeight drop_if_empty(SharedGroup& group);
   static void swap(SharedGroup& group, std::uint32_t a, std::uint32_t b);
   /// To the side of those online, or to the other one.
   static void move(SharedGroup& group, std::uint32_t index, bool online);
-  static std::uint32_t* index_in(Session& session, const SharedGroup& group);
+  static std::uint32_t* index_in(const Session& session, const SharedGroup& group);
 
-  std::unordered_map<std::string, std::unique_ptr<SharedGroup>, NameHash, std::equal_to<>> groups_;
+  const std::uint64_t seed_;
+  Groups groups_;  ///< owns them
   std::size_t size_ = 0;
+  std::ptrdiff_t listed_balance_ = 0;
 };
 
 }  // namespace meshmq::broker

@@ -35,6 +35,7 @@ bool SubscriptionTable::add(Session& session, SubscriberList& list, Subscription
   session.subscriptions.push_back({&list, static_cast<std::uint32_t>(list.size())});
   list.add({&session, options, position});
   ++size_;
+  if (session.listed) ++listed_balance_;
   return true;
 }
 
@@ -80,6 +81,7 @@ void SubscriptionTable::remove(Session& session, Subscriber& subscriber) {
     (*last.list)[last.index].position = position;
   }
   --size_;
+  if (session.listed) --listed_balance_;
 }
 
 }  // namespace meshmq::broker

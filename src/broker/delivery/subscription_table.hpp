@@ -107,6 +107,8 @@ class SubscriptionTable {
 
   /// Subscriptions, not filters.
   std::size_t size() const { return size_; }
+  /// Those added less those removed while their sessions were Session::listed.
+  std::ptrdiff_t listed_balance() const { return listed_balance_; }
   std::size_t filter_count() const { return table_.size(); }
 
  private:
@@ -118,6 +120,7 @@ class SubscriptionTable {
 
   Table table_;
   std::size_t size_ = 0;
+  std::ptrdiff_t listed_balance_ = 0;
 };
 
 }  // namespace meshmq::broker

@@ -14,7 +14,11 @@ class QueueSurplus : public Journal {
     write();
   }
   std::size_t queued(std::string_view id) { return h->broker.clients().list(id).at(0).queued; }
-  Surplus trim(std::uint64_t bytes_max) { return h->broker.trim_surplus(bytes_max, Shortage::store, h->now); }
+  Surplus trim(std::uint64_t bytes_max) {
+    Surplus remaining;
+    h->broker.trim_surplus(bytes_max, Shortage::store, h->now, [&](Surplus left) { remaining = left; });
+    return remaining;
+  }
 
   int number = 10'000;
 };

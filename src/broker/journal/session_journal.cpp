@@ -34,8 +34,7 @@ void SessionJournal::begin(RowNumber first, std::uint16_t step) {
 // ---------------------------------------------------------------- sessions
 
 Session* SessionJournal::find(RowNumber number) const {
-  const auto it = sessions_.find(number);
-  return it == sessions_.end() ? nullptr : it->second;
+  return sessions_.find(number);
 }
 
 void SessionJournal::open(Session& session) {

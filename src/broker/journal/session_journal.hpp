@@ -16,6 +16,7 @@
 #include "base/time.hpp"
 #include "broker/journal/joinable_rows.hpp"
 #include "broker/journal/journal_rows.hpp"
+#include "broker/journal/sessions_by_number.hpp"
 #include "broker/session/session.hpp"
 
 namespace meshmq::broker {
@@ -240,7 +241,7 @@ class SessionJournal {
   const Config& config_;
   RowNumber next_row_ = 0;
   std::uint16_t step_ = 0;
-  std::unordered_map<RowNumber, Session*> sessions_;
+  SessionsByNumber sessions_;
   std::vector<RowNumber> urgent_sessions_;
   std::vector<RowNumber> lazy_sessions_;
   std::vector<RowNumber> deferring_;

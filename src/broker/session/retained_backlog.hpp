@@ -13,6 +13,7 @@
 #include <vector>
 #include "base/assert.hpp"
 #include "base/hash.hpp"
+#include "base/jobs.hpp"
 #include "base/time.hpp"
 #include "broker/contract/outgoing.hpp"
 #include "broker/contract/ring.hpp"
@@ -35,11 +36,12 @@ class RetainedBacklog {
     ++size_;
     (batches_.empty() ? waiting_ : batches_.back().followers).push_back(std::move(outgoing));
   }
-  /// Takes constant time: each message is prepared when its turn comes.
-  void push_batch(std::vector<mqtt::MessagePtr> messages, Prepare prepare) {
+  /// Takes constant time: each message is prepared when its turn comes. `jobs` releases those that
+  /// are never sent.
+  void push_batch(std::vector<mqtt::MessagePtr> messages, Prepare prepare, Jobs* jobs = nullptr) {
     size_ += messages.size();
     unprepared_ += messages.size();
-    batches_.push_back({std::move(messages), std::move(prepare)});
+    batches_.emplace_back(std::move(messages), std::move(prepare), jobs);
   }
   /// Another message of this topic is being sent, so waiting ones accepted up to `until` are outdated.
   void outdate(std::string_view topic, WallMillis until = INT64_MAX) {
@@ -79,8 +81,17 @@ class RetainedBacklog {
 
  private:
   struct Batch {
+    Batch(std::vector<mqtt::MessagePtr> all, Prepare how, Jobs* releaser)
+        : messages(std::move(all)), prepare(std::move(how)), jobs(releaser) {}
+    Batch(const Batch&) = delete;
+    Batch& operator=(const Batch&) = delete;
+    ~Batch() {
+      if (jobs != nullptr && next < messages.size()) jobs->release(std::move(messages));
+    }
+
     std::vector<mqtt::MessagePtr> messages;
     Prepare prepare;
+    Jobs* jobs;
     std::size_t next = 0;
     Ring<Outgoing> followers{};
   };

@@ -96,6 +96,7 @@ struct Session {
   bool bridge : 1 = false;  ///< another broker: gets retain flags as published, and not its own messages
   /// A crash, a shutdown or a move ended the last connection, so the client is expected back.
   bool interrupted : 1 = false;
+  bool listed : 1 = false;  ///< it is a client's, and in the registry
   std::uint16_t keepalive_s = 0;
   std::uint32_t expiry_s = 0;  ///< expiry_never: no end
   std::uint32_t serial = 0;    ///< tells the sessions of a worker apart, and breaks ties of time

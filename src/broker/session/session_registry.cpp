@@ -36,6 +36,9 @@ void SessionRegistry::destroy(Session& session) {
 std::unique_ptr<Session> SessionRegistry::extract(Session& session) {
   unschedule(session);
   size_ -= by_id_[hash_(&session) % shards]->erase(&session);
+  in_order_.erase(&session);
+  if (session.listed) listed_balance_ -= static_cast<std::ptrdiff_t>(session.subscription_count());
+  session.listed = false;
   if (session.kind == SessionKind::lane) lanes_.erase(session.client_id.str());
   return std::unique_ptr<Session>(&session);
 }
@@ -47,6 +50,10 @@ Session& SessionRegistry::adopt(std::unique_ptr<Session> session) {
   ++size_;
   const bool is_new = shard->insert(session.get()).second;
   MESHMQ_ASSERT(is_new, "one session per client id");
+  in_order_.insert(session.get());
+  session->listed = session->kind == SessionKind::client;
+  if (session->listed) listed_balance_ += static_cast<std::ptrdiff_t>(session->subscription_count());
+  if (on_adopt) on_adopt(*session);
   if (session->kind == SessionKind::lane) {
     lanes_.insert(session->client_id.str());
     lanes_changed_ = true;
@@ -89,12 +96,21 @@ Session* SessionRegistry::due(TimePoint now) const {
   return deadlines_.begin()->second;
 }
 
+bool SessionRegistry::scan(std::string& next, const std::function<bool(const Session&)>& visit) const {
+  return in_order_.visit_from(next, [&](const Session* session) {
+    if (visit(*session)) return true;
+    next = session->client_id.view();
+    return false;
+  });
+}
+
 std::vector<const Session*> SessionRegistry::sorted() const {
   std::vector<const Session*> sessions;
   sessions.reserve(size_);
-  for_each([&](const Session& session) { sessions.push_back(&session); });
-  std::sort(sessions.begin(), sessions.end(),
-            [](const Session* a, const Session* b) { return a->client_id.view() < b->client_id.view(); });
+  in_order_.visit_from({}, [&](const Session* session) {
+    sessions.push_back(session);
+    return true;
+  });
   return sessions;
 }
 

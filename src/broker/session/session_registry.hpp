@@ -15,6 +15,7 @@
 
 #include <array>
 #include "base/hash.hpp"
+#include "base/sorted_blocks.hpp"
 #include "base/time.hpp"
 #include "broker/contract/lane_name.hpp"
 #include "broker/session/session.hpp"
@@ -24,7 +25,7 @@ namespace meshmq::broker {
 /// Owns the sessions. Deadlines exist for sessions without a connection only. Thread rule: one owner.
 class SessionRegistry {
  public:
-  /// The table is split by hash, so that growth rehashes a small part of it, and a pass can pause.
+  /// The table is split by hash, so that growth rehashes a small part of it.
   static constexpr std::size_t shards = 256;
 
   /// `seed` keys the hash: clients choose their ids.
@@ -41,6 +42,9 @@ class SessionRegistry {
   std::unique_ptr<Session> extract(Session& session);
   Session& adopt(std::unique_ptr<Session> session);
   std::size_t size() const { return size_; }
+  /// The subscriptions that sessions had when they became Session::listed, less those when they ceased to be.
+  std::ptrdiff_t listed_balance() const { return listed_balance_; }
+  std::function<void(const Session&)> on_adopt;
 
   /// Schedules an offline session's next event, if any: its will, its expiry, or a sweep of its queue.
   void schedule(Session& session);
@@ -52,13 +56,14 @@ class SessionRegistry {
   /// In no order.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (std::size_t shard = 0; shard < shards; ++shard) for_each_in(shard, visit);
+    for (const auto& shard : by_id_) {
+      if (!shard) continue;
+      for (const Session* session : *shard) visit(*session);
+    }
   }
-  template <class Visit>
-  void for_each_in(std::size_t shard, Visit&& visit) const {
-    if (!by_id_[shard]) return;
-    for (const Session* session : *by_id_[shard]) visit(*session);
-  }
+  /// Visits the sessions from the client id `next` on, in order, until `visit` returns false: `next` is then
+  /// the id of that session. True: the end was reached.
+  bool scan(std::string& next, const std::function<bool(const Session&)>& visit) const;
   /// In the order of client ids.
   std::vector<const Session*> sorted() const;
 
@@ -94,12 +99,18 @@ class SessionRegistry {
     }
   };
 
+  struct IdOf {
+    std::string_view operator()(const Session* session) const { return session->client_id; }
+  };
+
   using Shard = boost::unordered_flat_set<Session*, IdHash, IdEqual>;
 
   void note_lane_fed(std::string_view lane);
 
   const IdHash hash_;
   std::array<std::unique_ptr<Shard>, shards> by_id_;
+  SortedBlocks<const Session*, IdOf> in_order_;
+  std::ptrdiff_t listed_balance_ = 0;
   std::size_t size_ = 0;
   std::map<std::pair<TimePoint, std::uint64_t>, Session*> deadlines_;
   std::uint32_t next_serial_ = 1;

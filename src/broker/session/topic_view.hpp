@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/short_string.hpp"
 #include "broker/session/outgoing_aliases.hpp"
 #include "mqtt/utf8.hpp"
 #include "topic/placeholders.hpp"
@@ -45,14 +46,11 @@ std::optional<std::string> expand_mountpoint(std::string_view pattern, std::stri
                                              std::string_view username,
                                              topic::AttributesView attributes = {});
 
-/// The topic to publish to, as mounted() returns it; nothing if it is too long for a message.
-inline std::optional<std::string_view> mounted_name(std::string_view mountpoint, std::string_view name,
-                                                    std::string& storage) {
-  if (mountpoint.size() + name.size() > mqtt::string_bytes_max) return std::nullopt;
-  return mountpoint.empty() ? name : std::string_view(storage.assign(mountpoint).append(name));
+/// The topic or filter below the mountpoint; nothing if that is too long.
+inline std::optional<ShortView> mounted(std::string_view mountpoint, std::string_view topic,
+                                        std::string& storage) {
+  return ShortView::of(mountpoint.empty() ? topic
+                                          : std::string_view(storage.assign(mountpoint).append(topic)));
 }
-
-/// The filter below the mountpoint; as it is if there is none, else in `storage`.
-std::string_view mounted(const TopicView* view, std::string_view topic, std::string& storage);
 
 }  // namespace meshmq::broker

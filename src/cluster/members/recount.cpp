@@ -8,6 +8,9 @@ std::optional<wire::VerifyReply> Recount::advance() {
     if (!world_.shared_sync.count(reply_, next_shared_, budget)) return std::nullopt;
     owned_ = world_.replicator.scan();
     at_start_ = positions();
+    // Their rows are compared like those that change during the scan.
+    std::erase_if(at_start_,
+                  [this](const auto& item) { return world_.replicator.has_stale_rows(item.first); });
   }
   const auto add = [this](const Replicator::TableRow& row) {
     wire::TableSum& sum = sums_[row.second.owner][row.first];

@@ -37,7 +37,8 @@ class ClientRows {
   virtual std::optional<ClientRow> set(ClientKey key, Slot slot, const ClientRow& row) = 0;
   /// Returns the row that was erased.
   virtual std::optional<ClientRow> erase(ClientKey key, Slot slot) = 0;
-  using Visit = std::function<void(ClientKey key, const ClientRow& row)>;
+  /// The rows of a node that has left are erased in slices. Lookups must not find them meanwhile.
+  virtual void set_hidden(Slot, bool /*hidden*/) {}
   struct Entry {
     ClientKey key = 0;
     Slot slot;
@@ -45,8 +46,6 @@ class ClientRows {
   };
   /// The rows of all nodes, in no order.
   virtual Cursor<Entry> scan() const = 0;
-  /// No order is promised; visit() must not change the rows.
-  virtual void for_each(Slot slot, const Visit& visit) const = 0;
 };
 
 }  // namespace meshmq::cluster

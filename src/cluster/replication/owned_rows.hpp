@@ -45,11 +45,10 @@ class OwnedRows {
   virtual ~OwnedRows() = default;
   /// Sets a row, or erases it (`add` false, `value` empty). Invalid and redundant changes have no effect.
   virtual RowChange apply(RowOwner owner, bool add, std::string_view key, std::string_view value) = 0;
-  using Visit = std::function<void(std::string_view key, std::string_view value, std::uint64_t digest)>;
+  /// What such a row adds to the checksum.
+  virtual std::uint64_t digest(std::string_view key, std::string_view value) const = 0;
   /// The rows of one owner or of all, in no order.
   virtual Cursor<OwnedRow> scan(std::optional<Slot> owner) const = 0;
-  /// All rows of one owner. No order is promised; visit() must not change the table.
-  virtual void for_each(Slot owner, const Visit& visit) const = 0;
 };
 
 }  // namespace meshmq::cluster

@@ -1,6 +1,5 @@
 #include "cluster/replication/owned_tables.hpp"
 
-#include <map>
 #include <optional>
 #include <utility>
 
@@ -45,13 +44,8 @@ RowChange RouteRows::apply(RowOwner owner, bool add, std::string_view key, std::
   return changed ? change(key, add) : RowChange{};
 }
 
-void RouteRows::for_each(Slot owner, const Visit& visit) const {
-  const std::uint32_t end = owner == own_slot ? own_slots_ : owner.value + 1;
-  routes_.for_each([&](std::string_view filter, const SlotSet& slots) {
-    bool has = false;
-    for (std::uint32_t slot = owner.value; slot < end && !has; ++slot) has = slots.contains(Slot(slot));
-    if (has) visit(filter, {}, hash_bytes(filter));
-  });
+std::uint64_t RouteRows::digest(std::string_view key, std::string_view) const {
+  return hash_bytes(key);
 }
 
 Cursor<OwnedRow> RouteRows::scan(std::optional<Slot> owner) const {
@@ -94,24 +88,17 @@ RowChange GroupRows::apply(RowOwner owner, bool add, std::string_view key, std::
   return change(key, before, *weight);
 }
 
-void GroupRows::for_each(Slot owner, const Visit& visit) const {
-  std::map<std::string, topic::GroupWeight, std::less<>> groups;
-  routes_.for_each_group([&](std::string_view group, const GroupSlot& member) {
-    if (member.slot != owner && !(owner == own_slot && member.slot.value < own_slots_)) return;
-    const auto it = groups.try_emplace(std::string(group)).first;
-    it->second.online += member.weight.online;
-    it->second.total += member.weight.total;
-  });
-  for (const auto& [group, weight] : groups) visit(group, value_of(weight), group_digest(group, weight));
+std::uint64_t GroupRows::digest(std::string_view key, std::string_view value) const {
+  return group_digest(key, weight_of(value).value_or(topic::GroupWeight()));
 }
 
 Cursor<OwnedRow> GroupRows::scan(std::optional<Slot> owner) const {
-  return {[this, owner, rows = routes_.rows()](Budget& budget, const Cursor<OwnedRow>::Visit& visit) {
+  return {[this, owner, next = std::size_t{0}](Budget& budget, const Cursor<OwnedRow>::Visit& visit) mutable {
     const auto take = [&](Slot slot, std::string_view group, topic::GroupWeight weight) {
       if (weight.total != 0 && (!owner || slot == *owner))
         visit({slot, group, value_of(weight), group_digest(group, weight)});
     };
-    return rows.advance(budget, [&](const RouteRow& row) {
+    return routes_.scan_shared(next, budget, [&](const RouteRow& row) {
       for (const GroupTable::Group& group : row.groups) {
         budget.spend(group.slots.size(), group.name.size());
         topic::GroupWeight own;
@@ -175,13 +162,9 @@ Cursor<OwnedRow> SessionRows::scan(std::optional<Slot> owner) const {
   }};
 }
 
-void SessionRows::for_each(Slot owner, const Visit& visit) const {
-  std::string value;
-  clients_.for_each(owner, [&](ClientKey key, const ClientRow& row) {
-    value.clear();
-    append_client_row(value, row);
-    visit(key_of(key), value, client_row_digest(key, row));
-  });
+std::uint64_t SessionRows::digest(std::string_view key, std::string_view value) const {
+  ByteReader r(value);
+  return client_row_digest(ByteReader(key).u64(), {wire::read_row_stamp(r), r.u64()});
 }
 
 }  // namespace meshmq::cluster

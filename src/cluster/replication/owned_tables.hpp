@@ -20,7 +20,7 @@ class RouteRows final : public OwnedRows {
 
   static RowChange change(std::string_view filter, bool add);
   RowChange apply(RowOwner owner, bool add, std::string_view key, std::string_view value) override;
-  void for_each(Slot owner, const Visit& visit) const override;
+  std::uint64_t digest(std::string_view key, std::string_view value) const override;
   Cursor<OwnedRow> scan(std::optional<Slot> owner) const override;
 
  private:
@@ -37,7 +37,7 @@ class GroupRows final : public OwnedRows {
   static std::string value_of(topic::GroupWeight weight);
   static RowChange change(std::string_view group, topic::GroupWeight before, topic::GroupWeight now);
   RowChange apply(RowOwner owner, bool add, std::string_view key, std::string_view value) override;
-  void for_each(Slot owner, const Visit& visit) const override;
+  std::uint64_t digest(std::string_view key, std::string_view value) const override;
   Cursor<OwnedRow> scan(std::optional<Slot> owner) const override;
 
  private:
@@ -55,7 +55,7 @@ class SessionRows final : public OwnedRows {
   RowChange set(Slot owner, ClientKey key, const ClientRow& row);
   RowChange erase(Slot owner, ClientKey key);
   RowChange apply(RowOwner owner, bool add, std::string_view key, std::string_view value) override;
-  void for_each(Slot owner, const Visit& visit) const override;
+  std::uint64_t digest(std::string_view key, std::string_view value) const override;
   Cursor<OwnedRow> scan(std::optional<Slot> owner) const override;
 
  private:

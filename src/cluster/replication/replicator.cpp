@@ -2,11 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <utility>
 #include <vector>
-
-#include "base/hash.hpp"
 
 namespace meshmq::cluster {
 
@@ -14,32 +11,6 @@ namespace {
 
 constexpr std::size_t entries_per_append_max = 4000;
 constexpr std::size_t append_bytes_max = 1024 * 1024;
-
-/// Identifies a row across all tables, to record which rows a snapshot contained.
-std::uint64_t snapshot_key(LogEntry::Table table, std::string_view key, std::uint64_t seq) {
-  return hash_bytes(key, hash_mix(seq, static_cast<std::uint64_t>(table)));
-}
-
-/// A set of snapshot_key() values, with open addressing. Probing and freeing a node-based set of millions
-/// blocks the control thread for seconds. The lowest bit marks a used slot.
-class SnapshotKeys {
- public:
-  explicit SnapshotKeys(std::span<const std::uint64_t> keys)
-      : slots_(std::bit_ceil(keys.size() * 4 / 3 + 1)) {
-    for (const std::uint64_t key : keys) slots_[place_of(key)] = key | 1;
-  }
-  bool contains(std::uint64_t key) const { return slots_[place_of(key)] != 0; }
-
- private:
-  std::size_t place_of(std::uint64_t key) const {
-    const std::size_t mask = slots_.size() - 1;
-    std::size_t place = (key >> 1) & mask;
-    while (slots_[place] != 0 && slots_[place] != (key | 1)) place = (place + 1) & mask;
-    return place;
-  }
-
-  std::vector<std::uint64_t> slots_;
-};
 
 }  // namespace
 
@@ -49,6 +20,7 @@ Replicator::Replicator(std::uint64_t incarnation, std::uint32_t own_slots, std::
     : incarnation_(incarnation),
       log_(log_entries_max),
       routes_(routes),
+      clients_(clients),
       route_rows_(routes, own_slots),
       session_rows_(clients),
       group_rows_(routes, own_slots),
@@ -161,7 +133,11 @@ void Replicator::peer_up(const std::string& node, Slot slot, Now now) {
   peer.slot = slot;
   peer.up = true;
   peer.out = {};
-  peer.in.snapshot.reset();
+  if (forgotten_.remove_if([slot](const StaleRows& rows) { return rows.slot() == slot; }) != 0) {
+    peer.in.has_leftovers = true;
+    clients_.set_hidden(slot, false);
+  }
+  cancel_snapshot(peer.in);
   peer.in.sync_requested = false;
   request_sync(node, peer, peer.in.incarnation);
   if (next_digest_ < now.mono) next_digest_ = now.mono + digest_interval;
@@ -172,32 +148,53 @@ void Replicator::peer_down(const std::string& node) {
   if (it == peers_.end()) return;
   it->second.up = false;
   it->second.out = {};
-  it->second.in.snapshot.reset();
+  cancel_snapshot(it->second.in);
   it->second.in.ack.reset();
 }
 
-template <class Wanted>
-wire::TableSums Replicator::keep_rows(RowOwner owner, Wanted&& wanted) {
-  wire::TableSums sums;
-  std::vector<std::string> stale;
-  for (const auto& [table_id, table] : tables_) {
-    stale.clear();
-    table->for_each(owner.slot,
-                    [&, id = table_id](std::string_view key, std::string_view, std::uint64_t digest) {
-                      if (!wanted(id, key)) return stale.emplace_back(key), void();
-                      count(sums, id, {.rows = 1, .digest = digest});
-                    });
-    for (const std::string& key : stale) {
-      routes_changed_ = table->apply(owner, false, key, {}).routes || routes_changed_;
-    }
+void Replicator::cancel_snapshot(Incoming& in) {
+  if (!std::exchange(in.snapshot, false) || !in.stale) return;
+  // Only another snapshot can tell which rows are stale.
+  in.stale.reset();
+  in.has_leftovers = true;
+  in.incarnation = 0;
+}
+
+bool Replicator::erase_stale_rows() {
+  bool left = false;
+  const auto erase = [&](StaleRows& rows) {
+    Budget budget(Budget::scan_slice);
+    const bool done = rows.erase(budget);
+    routes_changed_ = true;
+    left = left || !done;
+    return done;
+  };
+  for (auto& [node, peer] : peers_) {
+    if (peer.in.stale && !peer.in.snapshot && erase(*peer.in.stale)) peer.in.stale.reset();
   }
-  return sums;
+  while (!forgotten_.empty() && erase(forgotten_.front())) {
+    clients_.set_hidden(forgotten_.front().slot(), false);
+    forgotten_.pop_front();
+  }
+  return left;
 }
 
 void Replicator::forget(const std::string& node) {
   const auto it = peers_.find(node);
   if (it == peers_.end()) return;
-  keep_rows({it->second.slot, node}, [](LogEntry::Table, std::string_view) { return false; });
+  const RowOwner owner{it->second.slot, node};
+  StaleRows& in_slices = forgotten_.emplace_back(owner, 0);
+  // Groups, wills and claims would still have an effect. The routes of a node without a link have none.
+  StaleRows at_once(owner, 0);
+  for (const auto& [id, table] : tables_) {
+    const bool can_wait = id == LogEntry::Table::routes || id == LogEntry::Table::clients;
+    (can_wait ? in_slices : at_once).add_table(id, *table);
+  }
+  clients_.set_hidden(owner.slot, true);
+  it->second.in.stale.reset();
+  erase_stale_rows();
+  Budget unlimited(SIZE_MAX);
+  at_once.erase(unlimited);
   peers_.erase(it);
 }
 
@@ -205,7 +202,7 @@ bool Replicator::in_sync_with(const std::string& node) const {
   const auto it = peers_.find(node);
   if (it == peers_.end() || !it->second.up) return false;
   const Peer& peer = it->second;
-  return !peer.in.sync_requested && !peer.in.snapshot && peer.out.streaming &&
+  return !peer.in.sync_requested && !peer.in.snapshot && !peer.in.stale && peer.out.streaming &&
          peer.out.acknowledged >= peer.out.goal;
 }
 
@@ -228,6 +225,15 @@ void Replicator::apply(Peer& peer, const std::string& node, const LogEntry& entr
   // Entries of a later version's tables only advance the position.
   const auto table = tables_.find(entry.table);
   if (table == tables_.end()) return;
+  if (Incoming& in = peer.in; in.stale) {
+    const bool was_stale = in.stale->keep(entry.table, entry.key);
+    if (in.snapshot) {
+      if (was_stale) count(in.snapshot_sums, entry.table, {1, table->second->digest(entry.key, entry.value)});
+    } else if (was_stale) {
+      // The sums do not include an earlier row with this key.
+      routes_changed_ |= table->second->apply({peer.slot, node}, false, entry.key, {}).routes;
+    }
+  }
   const RowChange change = table->second->apply({peer.slot, node}, entry.add, entry.key, entry.value);
   if (!change.nothing()) ++rows_changed_;
   count(peer.in.sums, entry.table, change);
@@ -268,36 +274,34 @@ void Replicator::handle(const std::string& node, const wire::SnapshotPart& frame
   if (peer == nullptr) return;
   Incoming& in = peer->in;
   if (frame.first) {
-    in.snapshot.emplace();
-    in.replacing = in.incarnation != 0 || !in.sums.empty();
+    in.snapshot = true;
+    in.snapshot_sums = {};
+    if (in.incarnation != 0 || !in.sums.empty() || in.has_leftovers)
+      in.stale = std::make_unique<StaleRows>(RowOwner{peer->slot, node}, frame.seq);
     in.incarnation = frame.incarnation;
     in.applied = 0;
   }
   if (!in.snapshot || frame.incarnation != in.incarnation) return;
   for (std::size_t i = 0; i < frame.rows.size(); ++i) {
     if (i % RouteWriter::prefetch_batch == 0) prefetch_routes(std::span(frame.rows).subspan(i));
-    const LogEntry& row = frame.rows[i];
-    if (in.replacing) in.snapshot->push_back(snapshot_key(row.table, row.key, frame.seq));
-    apply(*peer, node, row);
+    apply(*peer, node, frame.rows[i]);
   }
   if (!frame.last) {
     send(node, wire::SnapshotAck{frame.seq});
     return;
   }
   in.applied = frame.seq;
-  finish_snapshot(node, *peer);
+  finish_snapshot(in);
 }
 
-void Replicator::finish_snapshot(const std::string& node, Peer& peer) {
-  Incoming& in = peer.in;
-  if (in.replacing) {
-    const SnapshotKeys seen(*in.snapshot);
-    // Recomputed from the tables themselves, so that a damaged checksum is repaired too.
-    in.sums = keep_rows({peer.slot, node}, [&](LogEntry::Table table, std::string_view key) {
-      return seen.contains(snapshot_key(table, key, in.applied));
-    });
+void Replicator::finish_snapshot(Incoming& in) {
+  in.snapshot = false;
+  if (in.stale) {
+    // This repairs a damaged checksum too.
+    in.sums = in.snapshot_sums;
+    for (const auto& [id, table] : tables_) in.stale->add_table(id, *table);
+    erase_stale_rows();
   }
-  in.snapshot.reset();
   in.sync_requested = false;
   in.ack_due = true;
 }
@@ -454,6 +458,11 @@ wire::TableSums Replicator::sums_of(const std::string& node) const {
   return it == peers_.end() ? wire::TableSums() : it->second.in.sums;
 }
 
+bool Replicator::has_stale_rows(const std::string& node) const {
+  const auto it = peers_.find(node);
+  return it != peers_.end() && it->second.in.stale;
+}
+
 void Replicator::fetch_anew(const std::string& node) {
   Peer* peer = find_up(node);
   if (peer != nullptr && !peer->in.snapshot) request_sync(node, *peer, 0);
@@ -465,13 +474,14 @@ void Replicator::damage_for_test(const std::string& node, std::string_view filte
 }
 
 bool Replicator::end_of_turn() {
+  const bool has_stale_rows = erase_stale_rows();
   if (routes_changed_) {
     routes_changed_ = false;
     routes_.commit();
   }
   if (next_snapshot_) continue_snapshot();
   send_entries();
-  bool again = next_snapshot_ != nullptr;
+  bool again = has_stale_rows || next_snapshot_ != nullptr;
   for (auto& [node, peer] : peers_) {
     if (!peer.up) continue;
     Incoming& in = peer.in;

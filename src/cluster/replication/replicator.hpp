@@ -21,6 +21,7 @@
 #include "cluster/replication/owned_rows.hpp"
 #include "cluster/replication/owned_tables.hpp"
 #include "cluster/replication/snapshot.hpp"
+#include "cluster/replication/stale_rows.hpp"
 #include "cluster/routing/routes.hpp"
 
 namespace meshmq::cluster {
@@ -73,7 +74,7 @@ class Replicator {
   void peer_up(const std::string& node, Slot slot, Now now);
   /// Keeps the rows, so that the peer's return needs only a delta.
   void peer_down(const std::string& node);
-  /// Deletes the rows.
+  /// Deletes the rows. Many routes and sessions take several turns.
   void forget(const std::string& node);
   /// True if this node has all rows of `node`, and `node` has all that were ours when it last came up.
   bool in_sync_with(const std::string& node) const;
@@ -88,7 +89,7 @@ class Replicator {
 
   /// Commits the routes if any changed, then sends new entries. An acknowledgement is sent one turn after its
   /// commit, so that rows written without knowledge of the routes precede it. Returns true if one is pending,
-  /// or a snapshot is being made: call again after the pending events are handled.
+  /// or work in slices remains: call again after the pending events are handled.
   [[nodiscard]] bool end_of_turn();
   void tick(Now now);
 
@@ -98,6 +99,8 @@ class Replicator {
   /// The rows of all tables and owners.
   using TableRow = std::pair<LogEntry::Table, OwnedRow>;
   Cursor<TableRow> scan() const;
+  /// Whether scan() may still find rows that the peer no longer has.
+  bool has_stale_rows(const std::string& node) const;
   /// The checksums that are updated with each change.
   const wire::TableSums& own_sums() const { return own_sums_; }
   wire::TableSums sums_of(const std::string& node) const;
@@ -120,12 +123,15 @@ class Replicator {
     std::uint64_t applied = 0;
     wire::TableSums sums{};
     bool sync_requested = false;
-    bool replacing = false;  ///< the snapshot replaces earlier rows, some of which may be stale
-    TimePoint ask_again{};   ///< when an unanswered request is repeated
+    bool has_leftovers = false;  ///< erasing its earlier rows was interrupted
+    TimePoint ask_again{};       ///< when an unanswered request is repeated
     bool ack_due = false;
     std::optional<wire::Ack> ack{};  ///< sent at the end of the next turn
-    /// Set while a snapshot streams in. If `replacing`, it has the hashes of the rows seen so far.
-    std::optional<std::vector<std::uint64_t>> snapshot;
+    bool snapshot = false;           ///< one is streaming in
+    /// Set from the start of a snapshot that replaces earlier rows until those are erased. Once the snapshot
+    /// is complete, `sums` does not include them.
+    std::unique_ptr<StaleRows> stale{};
+    wire::TableSums snapshot_sums{};
   };
   /// A peer's position in our log.
   struct Outgoing {
@@ -158,16 +164,17 @@ class Replicator {
   void send_snapshot(const std::string& node, Peer& peer, std::shared_ptr<const Snapshot> snapshot);
   void start_snapshot(const std::string& node, Peer& peer);
   void send_parts(const std::string& node, Peer& peer);
-  void finish_snapshot(const std::string& node, Peer& peer);
-  /// Erases the owner's rows for which `wanted(table, key)` is false; returns the sums of those that stay.
-  template <class Wanted>
-  wire::TableSums keep_rows(RowOwner owner, Wanted&& wanted);
+  void finish_snapshot(Incoming& in);
+  static void cancel_snapshot(Incoming& in);
+  /// One slice for each peer that has some. Returns whether any are left.
+  bool erase_stale_rows();
   void send_entries();
   Peer* find_up(const std::string& node);
 
   std::uint64_t incarnation_;
   OriginLog log_;
   RouteWriter& routes_;
+  ClientRows& clients_;
   RouteRows route_rows_;
   SessionRows session_rows_;
   GroupRows group_rows_;
@@ -177,6 +184,7 @@ class Replicator {
   ClusterPorts& ports_;
   Logger logger_;
   std::map<std::string, Peer> peers_;
+  std::list<StaleRows> forgotten_;
   std::shared_ptr<Snapshot> next_snapshot_;  ///< set while it is being made
   std::weak_ptr<const Snapshot> last_snapshot_;
   std::uint64_t last_snapshot_seq_ = 0;

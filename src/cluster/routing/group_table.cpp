@@ -26,6 +26,24 @@ void GroupTable::set_slot(Group& group, const GroupSlot& slot) {
   group.slots.insert(std::upper_bound(group.slots.begin(), group.slots.end(), slot, before), slot);
 }
 
+std::size_t GroupTable::position_of(const List& list, std::string_view name) const {
+  for (std::size_t i = 0; i < std::min(list.size(), unindexed); ++i) {
+    if (list[i].name == name) return i;
+  }
+  const auto it = positions_.find(name);
+  return it == positions_.end() ? list.size() : it->second;
+}
+
+void GroupTable::remove(List& list, std::size_t position) {
+  positions_.erase(list[position].name);
+  if (position + 1 < list.size()) {
+    positions_.erase(list.back().name);
+    list[position] = std::move(list.back());
+    if (position >= unindexed) positions_[list[position].name] = position;
+  }
+  list.pop_back();
+}
+
 GroupListId GroupTable::set(GroupListId id, std::string_view name, const GroupSlot& slot) {
   if (id == 0) {
     if (free_.empty()) {
@@ -37,25 +55,27 @@ GroupListId GroupTable::set(GroupListId id, std::string_view name, const GroupSl
     }
   }
   List& list = lists_[id];
-  auto it = std::find_if(list.begin(), list.end(), [&](const Group& g) { return g.name == name; });
-  if (it == list.end()) it = list.insert(list.end(), Group{std::string(name), {}});
-  count(*it, /*add=*/false);
-  set_slot(*it, slot);
-  count(*it, /*add=*/true);
-  if (it->slots.empty()) list.erase(it);
+  const std::size_t position = position_of(list, name);
+  if (position == list.size()) {
+    list.push_back({std::string(name), {}});
+    if (position >= unindexed) positions_.emplace(name, position);
+  }
+  Group& group = list[position];
+  count(group, /*add=*/false);
+  set_slot(group, slot);
+  count(group, /*add=*/true);
+  if (group.slots.empty()) remove(list, position);
   if (!list.empty()) return id;
   free_.push_back(id);
   return 0;
 }
 
 const GroupSlot* GroupTable::find(GroupListId id, std::string_view name, Slot slot) const {
-  for (const Group& group : lists_[id]) {
-    if (group.name != name) continue;
-    const auto it = std::find_if(group.slots.begin(), group.slots.end(),
-                                 [&](const GroupSlot& s) { return s.slot == slot; });
-    return it == group.slots.end() ? nullptr : &*it;
-  }
-  return nullptr;
+  const std::size_t position = position_of(lists_[id], name);
+  if (position == lists_[id].size()) return nullptr;
+  const std::vector<GroupSlot>& slots = lists_[id][position].slots;
+  const auto it = std::ranges::find(slots, slot, &GroupSlot::slot);
+  return it == slots.end() ? nullptr : &*it;
 }
 
 void GroupTable::append(const Group& group, const SlotSet& live, RouteMatch& out) {
@@ -71,12 +91,10 @@ void GroupTable::match(GroupListId id, const SlotSet& live, RouteMatch& out) con
 }
 
 bool GroupTable::match(GroupListId id, std::string_view name, const SlotSet& live, RouteMatch& out) const {
-  for (const Group& group : lists_[id]) {
-    if (group.name != name) continue;
-    append(group, live, out);
-    return true;
-  }
-  return false;
+  const std::size_t position = position_of(lists_[id], name);
+  if (position == lists_[id].size()) return false;
+  append(lists_[id][position], live, out);
+  return true;
 }
 
 }  // namespace meshmq::cluster

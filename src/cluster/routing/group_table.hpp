@@ -25,6 +25,8 @@ class GroupTable {
   };
 
   const std::vector<Group>& groups_of(GroupListId list) const { return lists_[list]; }
+  /// All ids are below this.
+  std::size_t id_limit() const { return lists_.size(); }
   /// Sets the group's member counts for `slot.slot`; a total of 0 removes them. Returns the list's new id.
   GroupListId set(GroupListId list, std::string_view name, const GroupSlot& slot);
   /// The group's entry for a slot; nullptr if there is none.
@@ -50,11 +52,18 @@ class GroupTable {
  private:
   using List = std::vector<Group>;
 
+  /// So many groups of a filter are searched one by one; later ones are in `positions_`.
+  static constexpr std::size_t unindexed = 8;
+
+  /// The size of the list if it has no such group.
+  std::size_t position_of(const List& list, std::string_view name) const;
+  void remove(List& list, std::size_t position);
   void count(const Group& group, bool add);
   static void set_slot(Group& group, const GroupSlot& slot);
   static void append(const Group& group, const SlotSet& live, RouteMatch& out);
 
   std::vector<List> lists_{1};
+  std::map<std::string, std::size_t, std::less<>> positions_;
   std::vector<GroupListId> free_;
   std::map<std::vector<Slot>, std::size_t> counts_;
 };

@@ -42,6 +42,7 @@ void RouteTable::insert(std::string_view filter, Row row) {
 }
 
 void RouteTable::store(std::string_view filter, Row row) {
+  if (row.empty()) first_->remove(filter);
   const std::string_view value = row.empty() ? std::string_view() : as_packed(row);
   if (is_packed(filter)) return topics_.set(filter, value);
   if (common_filters_.update(filter, value)) return;
@@ -90,6 +91,7 @@ bool RouteTable::add(std::string_view filter, Slot slot) {
   if (is_internal_topic(filter)) internal_.emplace(filter);
   row.slots = sets_.with(row.slots, slot);
   if (is_new) {
+    first_->add(filter);
     insert(filter, row);
   } else {
     store(filter, row);
@@ -125,6 +127,15 @@ bool RouteTable::scan(RoutePosition& at, Budget& budget, const Cursor<RouteRow>:
          filters_.scan(at.filters, budget, take);
 }
 
+bool RouteTable::scan_shared(std::size_t& next, Budget& budget, const Cursor<RouteRow>::Visit& visit) const {
+  for (; next < groups_.id_limit() && !budget.exhausted(); ++next) {
+    const auto& groups = groups_.groups_of(static_cast<GroupListId>(next));
+    budget.spend(1 + groups.size());
+    if (!groups.empty()) visit(find(filter_of(groups.front().name)));
+  }
+  return next == groups_.id_limit();
+}
+
 RouteRow RouteTable::find(std::string_view filter) const {
   const Row row = row_of(filter);
   return {filter, sets_.get(row.slots), groups_.groups_of(row.groups)};
@@ -153,6 +164,7 @@ bool RouteTable::set_group(std::string_view group, const GroupSlot& slot) {
   const std::string_view filter = filter_of(group);
   if (filter.empty()) return false;
   Row row = row_of(filter);
+  if (row.empty()) first_->add(filter);
   row.groups = groups_.set(row.groups, group, slot);
   store(filter, row);
   return true;

@@ -2,6 +2,7 @@
 // The single-threaded route table: topics and filters -> slots. The shell keeps two of them for its readers.
 
 #include <cstdint>
+#include <memory>
 #include <set>
 #include <string>
 
@@ -24,6 +25,7 @@ class RouteTable final : public RouteReader, public RouteWriter {
   void share_with(const RouteTable& twin) {
     topics_.share_with(twin.topics_);
     common_filters_.share_with(twin.common_filters_);
+    first_ = twin.first_;
   }
 
   void match(std::string_view topic, RouteMatch& out) const override;
@@ -33,6 +35,8 @@ class RouteTable final : public RouteReader, public RouteWriter {
   bool remove(std::string_view filter, Slot slot) override;
   void for_each(const std::function<void(std::string_view, const SlotSet&)>& visit) const override;
   bool scan(RoutePosition& at, Budget& budget, const Cursor<RouteRow>::Visit& visit) const override;
+  bool scan_shared(std::size_t& next, Budget& budget, const Cursor<RouteRow>::Visit& visit) const override;
+  FirstFilters& first_filters() const override { return *first_; }
   RouteRow find(std::string_view filter) const override;
   void for_each_set(const std::function<void(const SlotSet&, std::size_t)>& visit) const override;
   SlotSet slots_of(std::string_view filter) const override;
@@ -70,6 +74,7 @@ class RouteTable final : public RouteReader, public RouteWriter {
   SlotSet live_;
   SlotSet away_;  ///< slots that were live and are unreachable
   bool some_away_ = false;
+  std::shared_ptr<FirstFilters> first_ = std::make_shared<FirstFilters>();
 };
 
 }  // namespace meshmq::cluster

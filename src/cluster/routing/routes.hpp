@@ -8,6 +8,7 @@
 
 #include "base/cursor.hpp"
 #include "base/packed_map.hpp"
+#include "cluster/routing/first_filters.hpp"
 #include "cluster/routing/group_table.hpp"
 #include "cluster/routing/route_match.hpp"
 #include "cluster/routing/slot.hpp"
@@ -60,6 +61,10 @@ class RouteWriter {
     }};
   }
   virtual bool scan(RoutePosition& at, Budget& budget, const Cursor<RouteRow>::Visit& visit) const = 0;
+  /// The same for the filters that have groups. `next` starts at 0.
+  virtual bool scan_shared(std::size_t& next, Budget& budget, const Cursor<RouteRow>::Visit& visit) const = 0;
+  /// A cache, which listings refill.
+  virtual FirstFilters& first_filters() const = 0;
   virtual RouteRow find(std::string_view filter) const = 0;
   /// Every distinct set of slots with the number of filters that have it: a handful for millions of routes.
   /// The same follows for groups.

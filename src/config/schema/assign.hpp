@@ -4,6 +4,7 @@
 #include <string>
 #include <type_traits>
 
+#include "base/short_string.hpp"
 #include "base/time.hpp"
 #include "config/contract/value.hpp"
 
@@ -11,6 +12,9 @@ namespace meshmq::config {
 
 inline void assign(std::string& field, const Value& v) {
   field = v.text;
+}
+inline void assign(ShortString& field, const Value& v) {
+  field = ShortString::of(v.text, {}).value_or(ShortString());  // Type::mqtt_string refuses longer text
 }
 inline void assign(bool& field, const Value& v) {
   field = v.number != 0;

@@ -85,6 +85,11 @@ class SharedRouteTable final : public cluster::RouteWriter {
   topic::GroupWeight group_weight(std::string_view group, cluster::Slot slot) const override;
   void for_each_group(
       const std::function<void(std::string_view, const cluster::GroupSlot&)>& visit) const override;
+  bool scan_shared(std::size_t& next, Budget& budget,
+                   const Cursor<cluster::RouteRow>::Visit& visit) const override {
+    return unread().scan_shared(next, budget, visit);
+  }
+  cluster::FirstFilters& first_filters() const override { return unread().first_filters(); }
   void set_live(cluster::Slot slot, bool live) override;
   /// Waits for batches that are under way, at most as long as the longest one takes.
   void commit() override;

@@ -318,8 +318,10 @@ bool AccessTables::remove_ban(const Subject& subject, Now now) {
 }
 
 Cursor<BanEntry> AccessTables::scan_bans(Now now) const {
-  return only(by_subject<BanRow>(bans_.scan(), &BanRow::decode),
-              [now](const BanEntry& ban) { return !ban.second.over(now.wall); });
+  auto rows = only(by_subject<BanRow>(bans_.scan(), &BanRow::decode),
+                   [now](const BanEntry& ban) { return !ban.second.over(now.wall); });
+  rows.size = bans_.size_at(now.wall);
+  return rows;
 }
 
 }  // namespace meshmq::node

@@ -102,7 +102,7 @@ struct Config {
   std::size_t handover_rate = 1000;                   ///< cluster.handover_rate: sessions per second
   std::size_t evacuation_rate = 100;                  ///< cluster.evacuation_rate: clients per second
   std::size_t rebalance_tolerance = 10;               ///< cluster.rebalance_tolerance: percent
-  std::string server_reference = {};                  ///< cluster.server_reference
+  ShortString server_reference = {};                  ///< cluster.server_reference
   Duration net_ticktime = std::chrono::seconds(8);    ///< node.net_ticktime
   /// cluster.dead_node_wills: the silence after which a node is presumed dead; 0: never presumed
   Duration dead_node_wills = std::chrono::seconds(60);

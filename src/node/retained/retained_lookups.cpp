@@ -46,7 +46,7 @@ bool RetainedLookups::serve(Key key, Budget& budget, Now now) {
   for (; !client.lookups.empty(); client.lookups.pop_front()) {
     Lookup& lookup = client.lookups.front();
     if (client.gone) {
-      lookup.found.clear();
+      for (auto& messages : std::exchange(lookup.found, {})) jobs_.release(std::move(messages));
     } else if (must_pause(key, lookup)) {
       paused_.push_back(key);
       return true;

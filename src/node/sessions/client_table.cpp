@@ -44,6 +44,7 @@ std::optional<ClientRow> ClientTable::exchange(ClientKey key, Slot slot,
 }
 
 std::size_t ClientTable::holder_count(ClientKey key) const {
+  if (!hidden_.empty()) return holders(key).size();
   return holders_.find(as_packed(key)).size() / holder_bytes;
 }
 
@@ -51,6 +52,7 @@ std::vector<ClientTable::Holder> ClientTable::holders(ClientKey key) const {
   std::vector<Holder> result;
   for (std::string_view rest = holders_.find(as_packed(key)); !rest.empty();)
     result.push_back(take_holder(rest));
+  std::erase_if(result, [this](const Holder& holder) { return hidden_.contains(holder.slot); });
   std::sort(result.begin(), result.end(),
             [](const Holder& a, const Holder& b) { return a.row.stamp > b.row.stamp; });
   return result;
@@ -71,12 +73,6 @@ Cursor<cluster::ClientRows::Entry> ClientTable::scan() const {
 void ClientTable::for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const {
   Budget unlimited(SIZE_MAX);
   scan().advance(unlimited, [&](const auto& entry) { visit(entry.key, entry.slot, entry.row); });
-}
-
-void ClientTable::for_each(Slot slot, const cluster::ClientRows::Visit& visit) const {
-  for_each_row([&](ClientKey key, Slot holder, const ClientRow& row) {
-    if (holder == slot) visit(key, row);
-  });
 }
 
 }  // namespace meshmq::node

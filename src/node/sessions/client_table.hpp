@@ -37,9 +37,9 @@ class ClientTable {
 
   std::optional<ClientRow> set(ClientKey key, Slot slot, const ClientRow& row);
   std::optional<ClientRow> erase(ClientKey key, Slot slot);
-  /// The newest first.
+  void set_hidden(Slot slot, bool hidden) { hidden ? (void)hidden_.insert(slot) : (void)hidden_.erase(slot); }
+  /// The newest first, without hidden ones.
   std::vector<Holder> holders(ClientKey key) const;
-  void for_each(Slot slot, const cluster::ClientRows::Visit& visit) const;
   void for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const;
   Cursor<cluster::ClientRows::Entry> scan() const;
   bool contains(ClientKey key) const { return holder_count(key) > 0; }
@@ -52,6 +52,7 @@ class ClientTable {
   std::optional<ClientRow> exchange(ClientKey key, Slot slot, const std::optional<ClientRow>& row);
 
   PackedMap holders_;  ///< all of one key in one value
+  cluster::SlotSet hidden_;
   std::size_t size_ = 0;
   std::string scratch_;
 };

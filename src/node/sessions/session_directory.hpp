@@ -68,6 +68,7 @@ class SessionDirectory {
   std::optional<ClientRow> set(ClientKey key, Slot slot, const ClientRow& row);
   std::optional<ClientRow> erase(ClientKey key, Slot slot);
   const ClientTable& table() const { return table_; }
+  void set_hidden(Slot slot, bool hidden) { table_.set_hidden(slot, hidden); }
   /// The newest first, this node's own row included.
   std::vector<ClientTable::Holder> holders(std::string_view client_id) const {
     return table_.holders(key_of(client_id));

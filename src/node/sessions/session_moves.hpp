@@ -103,7 +103,7 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
     return directory_.set(key, slot, row);
   }
   std::optional<ClientRow> erase(ClientKey key, Slot slot) override { return directory_.erase(key, slot); }
-  void for_each(Slot slot, const Visit& visit) const override { directory_.table().for_each(slot, visit); }
+  void set_hidden(Slot slot, bool hidden) override { directory_.set_hidden(slot, hidden); }
   Cursor<Entry> scan() const override { return directory_.table().scan(); }
 
   // --- inspection

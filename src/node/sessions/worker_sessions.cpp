@@ -294,15 +294,19 @@ void WorkerSessions::handle(const JournalBarrier& m, Now) {
   worker_.broker.journal().wait([this, m](Now) { worker_.ports.to_control(m); });
 }
 
-void WorkerSessions::handle(const ListLongQueues& m, Now) {
-  worker_.ports.to_control(LongQueuesListed{worker_.broker.publishing().long_queues(m.bytes_min)});
+void WorkerSessions::handle(const ListLongQueues& m, Now now) {
+  worker_.broker.publishing().long_queues(m.bytes_min, now, [this](broker::LongQueues found) {
+    worker_.ports.to_control(LongQueuesListed{std::move(found)});
+  });
 }
 
 void WorkerSessions::handle(const TrimSurplus& m, Now now) {
   if (frozen_) return;
-  const SurplusTrimmed answer{worker_.broker.trim_surplus(m.bytes_max, m.shortage, now)};
-  if (m.bytes_max == UINT64_MAX) return worker_.ports.to_control(answer);
-  worker_.broker.journal().wait([this, answer](Now) { worker_.ports.to_control(answer); });
+  worker_.broker.trim_surplus(m.bytes_max, m.shortage, now, [this, m](broker::Surplus remaining) {
+    const SurplusTrimmed answer{remaining};
+    if (m.bytes_max == UINT64_MAX) return worker_.ports.to_control(answer);
+    worker_.broker.journal().wait([this, answer](Now) { worker_.ports.to_control(answer); });
+  });
 }
 
 void WorkerSessions::handle(const FullQueues& m, Now) {

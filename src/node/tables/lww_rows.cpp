@@ -74,6 +74,14 @@ cluster::RowLife LwwRows::life_of(std::string_view, std::string_view value) cons
   return expires_at && expires_at(value) ? cluster::RowLife::ending : cluster::RowLife::lasting;
 }
 
+std::optional<std::size_t> LwwRows::size_at(WallMillis now) const {
+  std::size_t expired = 0;
+  for (auto it = expiring_.begin(); it != expiring_.end() && it->first <= now; ++it) {
+    if (++expired > Budget::scan_slice) return std::nullopt;
+  }
+  return size() - expired;
+}
+
 void LwwRows::clock_stepped(WallMillis by, const Visit& changed) {
   if (!put_forward) return;
   for (auto& item : rows_) {

@@ -61,6 +61,8 @@ class LwwRows final : public cluster::SharedRows {
   Cursor<Entry> scan(std::string prefix = {}) const;
   /// The number of rows that are not deleted.
   std::size_t size() const { return rows_.size() - tombstones_.size(); }
+  /// Without expired rows; nothing if those are too many to count in one step.
+  std::optional<std::size_t> size_at(WallMillis now) const;
 
  private:
   struct Row {

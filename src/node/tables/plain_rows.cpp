@@ -51,10 +51,8 @@ Cursor<cluster::OwnedRow> PlainRows::scan(std::optional<Slot> owner) const {
   return chained(std::move(parts));
 }
 
-void PlainRows::for_each(Slot owner, const Visit& visit) const {
-  if (const Rows* rows = of(owner)) {
-    for (const auto& [key, value] : *rows) visit(key, value, digest_of(key, value));
-  }
+std::uint64_t PlainRows::digest(std::string_view key, std::string_view value) const {
+  return digest_of(key, value);
 }
 
 const PlainRows::Rows* PlainRows::of(Slot owner) const {

@@ -28,7 +28,7 @@ class PlainRows final : public cluster::OwnedRows {
   cluster::RowChange apply(cluster::RowOwner owner, bool add, std::string_view key,
                            std::string_view value) override;
   Cursor<cluster::OwnedRow> scan(std::optional<Slot> owner) const override;
-  void for_each(Slot owner, const Visit& visit) const override;
+  std::uint64_t digest(std::string_view key, std::string_view value) const override;
 
   /// nullptr if there are none.
   const Rows* of(Slot owner) const;

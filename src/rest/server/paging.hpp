@@ -59,7 +59,7 @@ void answer_page(ApiServer& api, const Call& call, Cursor<Row> table, Convert co
   if (!page) return call.fail(Code::bad_parameter, page.error().message);
   auto step = [&api, call, page = *page, table = std::move(table), convert, rows = std::vector<Json>(),
                seen = std::size_t{0}](Budget& budget, Now now) mutable {
-    if (const auto may = admin::may_continue(api.context(), call.caller_gone, rows.size(), now); !may) {
+    if (const auto may = admin::may_continue(call.caller_gone, now); !may) {
       call.fail(Code::unknown, may.error().message);
       return true;
     }

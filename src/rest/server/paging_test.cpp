@@ -62,6 +62,14 @@ TEST_F(LargeTables, AFirstPageTakesOneSliceAndCountsAllRows) {
   }
 }
 
+TEST_F(LargeTables, ExpiredBansAreNotCounted) {
+  control_->access().tables().put_ban({node::SubjectKind::username, "z"}, {.until_s = now_.wall / 1000 + 1},
+                                      now_);
+  EXPECT_EQ(get("/api/v4/banned?_limit=1").at("meta").at("count").as_int64(), table_rows + 1);
+  pass(std::chrono::seconds(1));
+  EXPECT_EQ(get("/api/v4/banned?_limit=1").at("meta").at("count").as_int64(), table_rows);
+}
+
 TEST_F(LargeTables, LatePagesAndSearchesTakeSeveralSlices) {
   EXPECT_EQ(get("/api/v4/retained?_limit=10&_page=410").at("data").at(9).at("topic"), "n4099");
   EXPECT_EQ(slices_, 3U);

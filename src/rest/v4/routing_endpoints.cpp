@@ -13,9 +13,9 @@ Json row_of(const node::Route& route) {
 }
 
 void list_routes(ApiServer& api, const Call& call) {
-  const auto wanted = [part = std::string(call.get("_like_topic"))](std::string_view filter) {
-    return filter.find(part) != std::string_view::npos;
-  };
+  node::RouteListing::Wanted wanted;
+  if (const std::string part(call.get("_like_topic")); !part.empty())
+    wanted = [part](std::string_view filter) { return filter.find(part) != std::string_view::npos; };
   answer_page(api, call, admin::route_listing(api.context(), wanted),
               [](const node::Route& route) { return row_of(route); });
 }
