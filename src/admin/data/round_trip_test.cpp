@@ -154,7 +154,8 @@ class BackedUpNode final : public testing::ContextTest {
     tables().put_ban(flip() ? client() : *network, {name(), name(), past(), end()}, now_);
   }
   void add_accounts() {
-    accounts().put_application(name(), {name(), name(), name(), flip(), end(), role(), flip()}, now_);
+    const node::Role of_key = below(3) == 0 ? node::Role::publisher : role();
+    accounts().put_application(name(), {name(), name(), name(), flip(), end(), of_key, flip()}, now_);
     accounts().put_administrator(name(), {"sha256$" + name(), name(), role()}, now_);
   }
   void add_message() {
@@ -199,7 +200,7 @@ class BackedUpNode final : public testing::ContextTest {
 };
 
 // Not exported: delayed messages, traces, topic metrics and login tokens.
-static_assert(cluster::shared_tables.size() == 13 + 4, "add the new table to the export and to BackedUpNode");
+static_assert(cluster::shared_tables.size() == 14 + 4, "add the new table to the export and to BackedUpNode");
 
 TEST(BackupRoundTrip, EveryTableComesBackEqual) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {

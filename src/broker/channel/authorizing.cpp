@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/channel/refusal_reasons.hpp"
 #include "broker/channel/passes.hpp"
+#include "broker/channel/refusal_reasons.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/shared_filter.hpp"
 

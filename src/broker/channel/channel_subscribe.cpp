@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/channel/refusal_reasons.hpp"
 #include "broker/channel/large_packet.hpp"
+#include "broker/channel/refusal_reasons.hpp"
 #include "broker/channel/retained_form.hpp"
 #include "broker/channel/session_acl.hpp"
 #include "broker/channel/subscribing.hpp"
