@@ -18,9 +18,10 @@ std::size_t unequal_replicas(const cluster::VerifyReport& report) {
 }  // namespace
 
 /// A verification that is still running when a partition begins is right to find a difference. So is one
-/// after a crash: the last rows of that node reach some peers only with the periodic comparison.
+/// after a crash: the last rows of that node reach some peers only with the periodic comparison. Rows also
+/// expire by each node's own clock.
 void Combined::log(const std::string& node, LogLevel level, std::string_view text) {
-  const bool expected = (!verifiable_ || last_crash_ != 0) &&
+  const bool expected = (!verifiable_ || last_crash_ != 0 || plan_.clocks) &&
                         text.find("found that shared tables differ") != std::string_view::npos;
   const bool fences = text.starts_with("A disk write has hung") && disk(node).hangs();
   Scenario::log(node, expected || fences ? LogLevel::warning : level, text);

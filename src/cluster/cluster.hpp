@@ -69,6 +69,7 @@ class Cluster {
   std::vector<std::string> heal(Now now);
   /// Ends in ClusterPorts::verified().
   void verify(OperationId operation, Now now) { verification_.verify(operation, now); }
+  const Verification& verification() const { return verification_; }
   /// Announces that this node will stop soon, so that peers hand no more sessions to it.
   void announce_end() { world_.broadcast(wire::Goodbye{.soon = true}); }
   void shut_down();

@@ -57,7 +57,9 @@ class Upkeep final : public ControlPart {
   void tick(Now now) override {
     alarms_.set("cluster_links", links_alarm(cluster_), now);
     alarms_.set("nodes_missing", missing_alarm(cluster_), now);
-    if (now.mono < next_sweep_) return;
+    // Nodes sweep at different times, and `cluster verify` would take their expired rows for a difference.
+    const std::uint64_t recounts = cluster_.verification().recounts();
+    if (std::exchange(recounts_, recounts) == recounts && now.mono < next_sweep_) return;
     next_sweep_ = now.mono + sweep_interval;
     if (!sweeping_ && !sweep(now)) continue_sweep();
     alarms_.set("clocks", text_of(clocks_apart(cluster_)), now);
@@ -95,6 +97,7 @@ class Upkeep final : public ControlPart {
   TimePoint settled_;
   WallMillis clock_base_;
   TimePoint next_sweep_{};
+  std::uint64_t recounts_ = 0;
 };
 
 }  // namespace meshmq::node

@@ -172,6 +172,7 @@ void Verification::ask(Running& running, Now now) {
 }
 
 std::optional<wire::VerifyReply> Verification::count(const std::string& node, std::uint64_t id) {
+  ++recounts_;
   Recount recount(world_);
   auto reply = recount.advance();
   if (reply) {

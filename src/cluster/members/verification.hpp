@@ -36,6 +36,8 @@ class Verification {
   void tick(Now now);
   /// Continues counting. True: call again without waiting for an event.
   [[nodiscard]] bool end_of_turn(Now now);
+  /// How often this node has been asked to count its rows.
+  std::uint64_t recounts() const { return recounts_; }
 
  private:
   struct Running {
@@ -64,6 +66,7 @@ class Verification {
   std::vector<Running> running_;
   std::list<Request> requests_;
   std::uint64_t last_id_ = 0;
+  std::uint64_t recounts_ = 0;
 };
 
 }  // namespace meshmq::cluster
