@@ -42,7 +42,10 @@ bool Voter::is_preferred(const std::string& node, TimePoint now) const {
   for (const auto& rank : ranking) {
     const std::string& name = std::get<std::string>(rank);
     const bool conflicts = std::ranges::any_of(preferred, [&](const std::string& other) {
-      return candidates_.at(name).request.lacks(other) && candidates_.at(other).request.lacks(name);
+      const wire::LeaseRequest& own = candidates_.at(name).request;
+      const wire::LeaseRequest& rival = candidates_.at(other).request;
+      // An active node may not know yet that an autocleaned one is a member again.
+      return own.lacks(other) && (rival.lacks(name) || (rival.active && !own.active));
     });
     if (name == node) return !conflicts;
     if (!conflicts) preferred.push_back(name);
