@@ -211,7 +211,8 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placem
 
 void SessionJournal::note_sent(Session& session, InflightEntry& entry) {
   if (entry.outgoing.row == 0) queue(session, entry.outgoing);
-  if (entry.outgoing.row <= session.journal->provisional_max)
+  // Replay drops a provisional row with a known id unless the window has it, which at QoS 1 is written later.
+  if (entry.outgoing.row <= session.journal->provisional_max && entry.outgoing.qos == mqtt::QoS::exactly_once)
     write_dedup_id(*session.journal, copy_id(entry.outgoing));
   // [MQTT-4.3.3-2] The client detects a duplicate by its packet id, which must survive a crash.
   change_window(session, entry.outgoing.qos == mqtt::QoS::exactly_once ? Urgency::awaited : Urgency::lazy);
