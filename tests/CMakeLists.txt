@@ -199,6 +199,7 @@ meshmq_e2e_test(history)
 meshmq_e2e_test(wills threads)
 meshmq_e2e_test(partition_identity)
 meshmq_e2e_test(late_wills)
+meshmq_e2e_test(wills_at_stop)
 meshmq_e2e_test(bridges threads)
 meshmq_e2e_test(evacuation threads)
 # The longest begin first, so that none is left to run alone.

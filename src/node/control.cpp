@@ -139,6 +139,7 @@ void Control::password_checked(PasswordCheckId id, bool fits) {
   parts_->admissions.password_checked(id, fits);
 }
 void Control::shut_down(Now now) {
+  parts_->wills.shut_down(now);
   parts_->clean_stop.begin(now);
 }
 bool Control::stopped() const {

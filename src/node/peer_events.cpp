@@ -1,4 +1,6 @@
 #include "node/peer_events.hpp"
+#include <algorithm>
+#include "node/contract/absent_nodes.hpp"
 
 namespace meshmq::node {
 
@@ -18,7 +20,13 @@ void PeerEvents::pass_on(const PartList& parts, Now now) {
 void PeerEvents::write_rows(Now) {
   // Messages also wait for a partition between two other nodes to end.
   const bool complete = node_.cluster.everybody_runs() && !node_.cluster.members_are_partitioned();
-  const MembersChanged now{node_.cluster.membership().alone(), complete};
+  const cluster::Cluster& cluster = node_.cluster;
+  const bool older_nodes = std::ranges::any_of(cluster.membership().records(), [&](const auto& item) {
+    return item.second.is_member() && item.first != node_.config.name &&
+           !cluster.has_feature(item.first, cluster::wire::feature_identity);
+  });
+  const MembersChanged now{cluster.membership().alone(), complete, absent_nodes_may_resend(cluster),
+                           older_nodes};
   if (now != std::exchange(told_, now)) tell_workers(now);
 }
 

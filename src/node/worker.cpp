@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/hash.hpp"
+#include "broker/channel/publishing.hpp"
 #include "broker/observe/observation.hpp"
 #include "node/access/worker_access.hpp"
 #include "node/contract/hand_out.hpp"
@@ -15,6 +16,7 @@
 #include "node/retained/worker_retained.hpp"
 #include "node/sessions/worker_sessions.hpp"
 #include "node/wills/worker_wills.hpp"
+#include "node/worker_move_preparation.hpp"
 #include "node/worker_reports.hpp"
 #include "node/worker_routing.hpp"
 
@@ -51,6 +53,11 @@ struct Worker::Parts {
   void handle(const MemoryChanged& m, Now) { broker.set_memory_use(m.use); }
   void handle(WatchesChanged& m, Now) { broker.observation().watch(std::move(m.traces), *m.topics); }
 
+  bool wills_have_arrived() {
+    return routing.links().settled() && hooks.settled() &&
+           (!broker.publishing().has_unsettled_records() || broker.journal().stuck());
+  }
+
   Config config;
   const WorkerContext context;
   WorkerRouting routing;
@@ -59,6 +66,7 @@ struct Worker::Parts {
   WorkerAccess access{context};
   WorkerHooks hooks{context};
   WorkerSessions sessions{context};
+  WorkerMovePreparation preparation{context, routing.links()};
   WorkerWills wills{context};
   WorkerExclusive exclusive{context};
   WorkerQuotas quotas{context};
@@ -99,8 +107,8 @@ void Worker::handle(ToWorker message, Now now) {
     return;
   message.visit([&](auto& m) {
     hand_out(m, now,
-             std::tie(p, p.routing, p.access, p.sessions, p.exclusive, p.quotas, p.reports, p.integration,
-                      p.routing.queues()));
+             std::tie(p, p.routing, p.access, p.sessions, p.preparation, p.exclusive, p.quotas, p.reports,
+                      p.integration, p.routing.queues()));
   });
 }
 
@@ -161,9 +169,9 @@ void Worker::end_of_turn(Now now) {
   parts_->quotas.end_of_turn(now);
   if (!parts_->sessions.frozen()) parts_->integration.end_of_turn(now);
   parts_->sessions.end_of_turn(now);
+  parts_->preparation.end_of_turn();
   parts_->hooks.end_of_turn();
-  if (parts_->sessions.owes_goodbye() && parts_->routing.links().settled() && parts_->hooks.settled())
-    parts_->sessions.say_goodbye();
+  if (parts_->sessions.owes_goodbye() && parts_->wills_have_arrived()) parts_->sessions.say_goodbye();
 }
 
 void Worker::tick(Now now) {

@@ -12,6 +12,7 @@
 
 #include "cluster/routing/route_table.hpp"
 #include "node/forwarding/forward_links.hpp"
+#include "node/forwarding/hint_batch.hpp"
 #include "node/forwarding/hint_replay.hpp"
 #include "node/forwarding/worker_acks.hpp"
 #include "node/worker.hpp"
@@ -44,6 +45,7 @@ class RecordingWorkerPorts final : public WorkerPorts {
     if (const auto* done = get_if<PublishDone>(&message)) answers[done->token] = done->refusal;
     if (const auto* changes = get_if<JournalChanges>(&message)) batch = changes->batch;
     if (holds_alternative<PromotionWanted>(message)) promotion_wanted = true;
+    if (const auto* one = get_if<SessionDescribed>(&message)) described.push_back(one->request);
   }
   void dial(Slot, const std::string&) override {}
   std::size_t link_send(LinkId link, Gathered frame) override {
@@ -58,6 +60,7 @@ class RecordingWorkerPorts final : public WorkerPorts {
   std::shared_ptr<broker::JournalBatch> batch;
   std::map<std::uint64_t, std::vector<std::string>> frames;
   bool promotion_wanted = false;
+  std::vector<std::uint64_t> described;
 };
 
 /// The first of two workers of node a. Node b has a durable subscriber of "t", and node c has its replica.
@@ -175,6 +178,39 @@ TEST_F(PublishCommit, WaitsForTheNodeOfTheSubscriberAndWritesNothing) {
   EXPECT_EQ(answer(token), PublishRefusal::none);
   EXPECT_EQ(b.received.size(), 1U);
   EXPECT_EQ(ports.batch, nullptr);
+}
+
+TEST_F(PublishCommit, OnlyAPublisherWithUnconfirmedMessagesMustWaitToMove) {
+  tell(PublishRequest{
+      mqtt::Message::make({.topic = "t", .publisher = "busy", .qos = mqtt::QoS::at_least_once})});
+  tell(DescribeSession{"busy", "c@h", 1});
+  tell(DescribeSession{"idle", "c@h", 2});
+  EXPECT_EQ(ports.described, std::vector<std::uint64_t>{2});
+  exchange_frames(b);
+  EXPECT_EQ(ports.described, (std::vector<std::uint64_t>{2, 1}));
+}
+
+TEST_F(PublishCommit, ARecordThatIsRoutedAgainAfterACrashArrivesAsAHint) {
+  const auto message = mqtt::Message::make({.topic = "t", .qos = mqtt::QoS::exactly_once, .id = 77});
+  tell(ResumeInboundQos2{{0, message}});
+  exchange_frames(b);
+  workers[0] = std::make_unique<Worker>(config, WorkerIndex(0), 2, routes, ports, output, Logger(), 3);
+  tell(JournalOpened{.first_row = 20});
+  connect(b);
+  tell(ResumeInboundQos2{{0, message}});
+  exchange_frames(b);
+  ASSERT_EQ(b.received.size(), 2U);
+  EXPECT_EQ(b.received[1].message->topic(), HintBatch::topic);
+}
+
+TEST_F(PublishCommit, InheritedHintsReachAPausedNodeBeforeItResumes) {
+  config.partition_handling = "pause_minority";
+  tell(ConfigChanged{std::make_shared<const Config>(config)});
+  const auto message = mqtt::Message::make({.topic = "t", .qos = mqtt::QoS::at_least_once, .id = 77});
+  tell(HintsInherited{{{0, "b@h", message, true}}});
+  place({.complete = false, .missing = {"b@h"}, .replay_targets = {b.slot}});
+  exchange_frames(b);
+  EXPECT_EQ(b.received.size(), 1U);
 }
 
 TEST_F(PublishCommit, WaitsForAnotherWorkerOnceTheNodeHasDurableSessions) {

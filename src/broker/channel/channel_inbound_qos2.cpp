@@ -64,7 +64,9 @@ void Publishing::resume_inbound_qos2(InboundQos2Record qos2_record, Now now) {
 RouteResult Publishing::route_inbound_qos2(const InboundQos2Record& qos2_record, PublishToken token,
                                            bool resumed, Now now) {
   unsettled_[token] = qos2_record;
-  mqtt::MessageParts parts = older_nodes::redated(*qos2_record.message, now);
+  mqtt::MessageParts parts = older_nodes_.for_late_routing(*qos2_record.message, now);
+  // It is stored now, after the retained messages that have overtaken it.
+  if (parts.retain) parts.created_at = now.wall;
   parts.sequenced = !resumed;
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   return enter(message, qos2_record.due, token, {world_.sessions.find(message->publisher())}, now);

@@ -114,7 +114,7 @@ void Publishing::release_held(Now now) {
     it = held_.erase(it);
     for (const auto& [record, token] : records) {
       held_bytes_ -= record->footprint();
-      (void)distribute(mqtt::Message::make(older_nodes::redated(*record, now)), token, false, now);
+      (void)distribute(mqtt::Message::make(older_nodes_.for_late_routing(*record, now)), token, false, now);
       if (token != PublishToken()) world_.node.router.release(token);
     }
   }

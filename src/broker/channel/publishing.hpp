@@ -17,6 +17,7 @@
 #include "broker/channel/world.hpp"
 #include "broker/contract/origin.hpp"
 #include "broker/contract/rule_port.hpp"
+#include "broker/session/older_nodes.hpp"
 #include "mqtt/message.hpp"
 #include "mqtt/packet.hpp"
 #include "topic/topic_table.hpp"
@@ -74,6 +75,9 @@ class Publishing {
   void set_full_queues(const std::vector<std::string>& filters, bool here);
   /// While this is set, Router::lacks_room_for_hints() is checked for each QoS 1 and 2 message.
   void set_hints_near_limit(bool near) { hints_near_limit_ = near; }
+  OlderNodes& older_nodes() { return older_nodes_; }
+  /// The journal has wills or QoS 2 messages that a restart would route a second time.
+  bool has_unsettled_records() const { return !unsettled_.empty(); }
   /// Resumes reading, unless too many of the client's acknowledgements are pending.
   void resume_reading(Channel& channel);
   /// The congestion that route() reported for this RouteResult::bottleneck has cleared.
@@ -230,6 +234,7 @@ class Publishing {
   std::unordered_map<RowNumber, UnroutedQos2> unrouted_;
   std::unordered_map<std::uint64_t, RowNumber> inherited_;  ///< inbound QoS 2 records by id, until resumed
   std::unordered_map<PublishToken, InboundQos2Record> unsettled_;
+  OlderNodes older_nodes_;
 };
 
 }  // namespace meshmq::broker

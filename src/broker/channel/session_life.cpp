@@ -62,6 +62,7 @@ Session& SessionLife::create(std::string_view client_id, SessionKind kind, Now n
 void SessionLife::attach(Session& session, Channel& channel, Now now) {
   world_.sessions.unschedule(session);
   if (session.id == 0) session.id = world_.next_message_id();
+  ++session.connections;
   session.online = session.attached_here = true;
   session.interrupted = false;
   session.congested = false;
@@ -288,9 +289,22 @@ void SessionLife::leave_will(const Session& session) {
   if (!session.will || session.will->owner != WillOwner::session) return;
   // [MQTT5 3.1.3.2.2] The end of the session is the end of the delay.
   const std::uint32_t delay_s = std::min(session.will->delay_s, session.expiry_s);
+  mqtt::MessageParts parts = session.will->message->parts();
+  parts.id = session.connection_id();
   world_.node.wills.keep(session.client_id,
-                         with_publisher_attributes(session.will->message, session.client_attributes()),
+                         with_publisher_attributes(mqtt::Message::make(parts), session.client_attributes()),
                          delay_s, session.online ? 0 : session.disconnected_at);
+}
+
+void SessionLife::restore_will(std::string_view client_id, const mqtt::Message& will, std::uint32_t delay_s) {
+  Session* session = world_.sessions.find(client_id);
+  if (session == nullptr || session->online || session->connection_id() != will.id()) return;
+  mqtt::MessageParts parts = will.parts();
+  (void)take_publisher_attributes(parts);
+  session->will = std::make_unique<PendingWill>(PendingWill{mqtt::Message::make(parts), delay_s});
+  world_.journal.change_head(*session);
+  leave_will(*session);
+  world_.sessions.schedule(*session);
 }
 
 void SessionLife::drop_will(Session& session) {

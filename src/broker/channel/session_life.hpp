@@ -52,6 +52,8 @@ class SessionLife {
   void tick(Now now);
   /// Replicates the will to the other nodes: the session has arrived with it, or its delay has begun.
   void leave_will(const Session& session);
+  /// Gives a replicated will back to its session, unless the client has had another connection since.
+  void restore_will(std::string_view client_id, const mqtt::Message& will, std::uint32_t delay_s);
   /// [MQTT-3.1.2-10], [MQTT-3.1.3-9]
   void drop_will(Session& session);
   /// The client has connected to another node, with a new will, while this one was unreachable.

@@ -14,8 +14,12 @@ namespace meshmq::broker {
 /// Hints for a former owner apply to the session too: see node::HintReplay.
 class FormerOwners {
  public:
+  /// In the place of a node's name: a hint for all sessions that have left some node.
+  static constexpr std::string_view anywhere{};
+
   bool empty() const { return owners_.empty(); }
   bool was_at(std::string_view node) const {
+    if (node == anywhere) return !empty();
     const std::uint64_t wanted = hash_bytes(node);
     return std::ranges::any_of(owners_,
                                [&](std::uint64_t owner) { return owner == wanted || owner == any_node; });

@@ -23,6 +23,7 @@ struct Session;
 
 enum class Moving : std::uint8_t {
   none,
+  expected,  ///< a placeholder: see ExpectedSessions
   arriving,  ///< its former owner still relays
   settled,   ///< arrived; copies that were delayed on a link may still come
   leaving,   ///< a forwarding entry: its messages are relayed to the new owner
@@ -58,7 +59,7 @@ struct Arrival {
   std::unique_ptr<HeldMessages> held;
   /// Direct messages, held while older ones may still be relayed.
   std::vector<Outgoing> buffered;
-  std::ptrdiff_t buffered_own = 0;  ///< how many of them, at the front, this node's forwarding entry caught
+  std::ptrdiff_t buffered_own = 0;  ///< how many of them, at the front, came here before the session
   bool buffering = true;
   /// The former owner still relays.
   bool relaying = true;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/hash.hpp"
 #include "base/short_text.hpp"
 #include "base/time.hpp"
 #include "broker/contract/config.hpp"
@@ -101,7 +102,8 @@ struct Session {
   std::uint32_t expiry_s = 0;  ///< expiry_never: no end
   std::uint32_t serial = 0;    ///< tells the sessions of a worker apart, and breaks ties of time
   SessionKind kind = SessionKind::client;
-  bool attached_here = false;  ///< a client has connected since it was created, restored or moved here
+  bool attached_here = false;     ///< a client has connected since it was created, restored or moved here
+  std::uint16_t connections = 0;  ///< counts them on all nodes, and wraps
   ShortText username;
   ShortText peername;  ///< of the last connection
   OneOrMany<SubscriptionRef> subscriptions;
@@ -142,6 +144,8 @@ struct Session {
     if (!view && !attributes.empty()) view = std::make_unique<TopicView>();
     if (view) view->attributes.assign(attributes.begin(), attributes.end());
   }
+  /// Of the current connection, or of the last one.
+  std::uint64_t connection_id() const { return hash_mix(id, connections); }
   bool knows_mountpoint() const { return connected_at != 0; }
   const MessageCut* cutover() const { return arrival ? arrival->cutover.get() : nullptr; }
   /// Hints that this cut covers are older than the session. Null: unknown, or too long ago to matter.

@@ -45,6 +45,7 @@ void write_tagged_attributes(ByteWriter& out, const Session& session, const Move
     w.bytes16(session.peername);
     w.u16(session.keepalive_s);
     w.u64(static_cast<std::uint64_t>(session.connected_at));
+    w.u16(session.connections);
   });
   if (!session.client_attributes().empty())
     write_attribute(out, AttributeTag::client_attributes,
@@ -70,6 +71,7 @@ bool read_attribute(AttributeTag tag, std::string_view value, SessionAttributes&
       break;
     case AttributeTag::connection:
       attributes.connection = {std::string(r.bytes32()), std::string(r.bytes16()), r.u16(), r.time()};
+      if (!r.at_end()) attributes.connection.number = r.u16();
       break;
     case AttributeTag::client_attributes:
       attributes.client_attributes = decode_client_attributes(value);
@@ -134,6 +136,7 @@ void apply_attributes(const SessionAttributes& attributes, Session& session) {
   session.peername = connection.peername;
   session.keepalive_s = connection.keepalive_s;
   session.connected_at = connection.connected_at;
+  session.connections = connection.number;
   session.set_client_attributes(attributes.client_attributes);
   if (connection.mountpoint.empty()) return;
   if (!session.view) session.view = std::make_unique<TopicView>();

@@ -20,6 +20,7 @@ struct SavedConnection {
   std::string peername{};
   std::uint16_t keepalive_s = 0;
   WallMillis connected_at = 0;
+  std::uint16_t number = 0;  ///< Session::connections
 };
 
 /// What only the snapshot of a move carries.

@@ -64,8 +64,11 @@ void ArrivalBuffer::tick(Now now) {
   if (holding_.copies != 0) forget_released();
   while (!buffering_.empty() && buffering_.front().first <= now.mono) {
     Session* session = world_.sessions.find(buffering_.front().second);
-    if (session != nullptr && is_due(*session, now) && is_relayed_to(*session)) drain(*session, now);
     buffering_.pop_front();
+    if (session == nullptr || !is_due(*session, now) || !is_relayed_to(*session)) continue;
+    // No client waits, and a promotion ends by itself, but only once it has detected any second failure.
+    const bool in_promotion = awaits_hints(*session) && session->arrival->former_owners.is_dormant();
+    in_promotion ? begin(*session, now) : drain(*session, now);
   }
   while (!lingering_.empty() && lingering_.front().first <= now.mono) {
     Session* session = world_.sessions.find(lingering_.front().second);
@@ -106,7 +109,18 @@ bool ArrivalBuffer::take_direct(Session& session, const Outgoing& outgoing, Now 
   }
   const bool remembers = arrival.relaying || (outgoing.qos == mqtt::QoS::exactly_once &&
                                               arrival.received.ids().size() < remembered_max);
-  return remembers && !arrival.received.insert(outgoing);
+  return (remembers && !arrival.received.insert(outgoing)) ||
+         (holding_.restored && hold(session, outgoing, now));
+}
+
+void ArrivalBuffer::take_early(Session& session, std::vector<Outgoing> early) {
+  Arrival& arrival = *session.arrival;
+  for (Outgoing& outgoing : early) {
+    if (!world_.dispatcher.reconsider(session, outgoing) || world_.journal.is_repetition(session, outgoing))
+      continue;
+    arrival.buffered.push_back(provisional(session, std::move(outgoing)));
+    ++arrival.buffered_own;
+  }
 }
 
 void ArrivalBuffer::take_relayed(Session& session, Outgoing outgoing, Relayed how, Now now) {
@@ -151,7 +165,14 @@ Outgoing ArrivalBuffer::provisional(Session& session, Outgoing outgoing) {
 
 void ArrivalBuffer::hold_for_restored(bool on, Now now) {
   holding_.restored = on;
-  if (!on) release_all_held(now);
+  if (!on) return release_all_held(now);
+  // After a pause, that includes the sessions which have always been here.
+  world_.sessions.for_each([&](const Session& listed) {
+    if (!listed.journal || listed.arrival) return;
+    Session& session = *world_.sessions.find(listed.client_id);
+    session.arrival = std::make_unique<Arrival>();
+    settle(session, now);
+  });
 }
 
 bool ArrivalBuffer::hold(Session& session, Outgoing outgoing, Now now) {

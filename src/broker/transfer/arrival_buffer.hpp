@@ -43,6 +43,8 @@ class ArrivalBuffer {
   bool skips(Session& session, const mqtt::Message& message) const;
   /// False: the caller delivers it.
   bool take_direct(Session& session, const Outgoing& outgoing, Now now);
+  /// Direct messages from before the arrival: see ExpectedSessions.
+  void take_early(Session& session, std::vector<Outgoing> early);
   void take_relayed(Session& session, Outgoing outgoing, Relayed how, Now now);
   void take_hint(Session& session, Outgoing outgoing, Now now);
   /// The message was routed before all subscriptions that match it, which may have newer ones by now.

@@ -36,7 +36,7 @@ Session& SessionTransfer::install(IncomingSession& incoming, Origin origin, Now 
 
 bool SessionTransfer::routes_done(SubscribeToken token) {
   const auto it = adopting_.find(token);
-  if (it == adopting_.end()) return false;
+  if (it == adopting_.end()) return expected_.routes_done(token);
   const std::string client_id = std::move(it->second);
   adopting_.erase(it);
   if (Session* session = world_.sessions.find(client_id)) {
@@ -120,11 +120,13 @@ void SessionTransfer::tick(Now now) {
             now);
   }
   arrivals_.tick(now);
+  expected_.tick(now);
   world_.dispatcher.watermarks().tick(now.mono, world_.config.message_lateness_max);
 }
 
 bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now) {
-  if (session.moving == Moving::ending) return true;
+  if (session.moving == Moving::expected) expected_.collect(session, outgoing);
+  if (session.moving == Moving::expected || session.moving == Moving::ending) return true;
   if (arrivals_.skips(session, *outgoing.message)) return true;
   if (session.moving == Moving::leaving) {
     world_.node.sessions.relay(session.client_id, outgoing);

@@ -12,7 +12,7 @@ namespace meshmq::broker {
 namespace {
 
 bool is_same_session(const Session& a, const Session& b) {
-  return a.id != 0 && b.id != 0 ? a.id == b.id : older_nodes::is_same_creation(a.created_at, b.created_at);
+  return a.id != 0 && b.id != 0 ? a.id == b.id : OlderNodes::is_same_creation(a.created_at, b.created_at);
 }
 
 /// From the window and the resident queue. Returns the number of messages.

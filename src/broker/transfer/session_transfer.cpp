@@ -207,12 +207,14 @@ Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool ne
                                      BacklogId backlog) {
   auto incoming = decode(snapshot, now, clock_ahead);
   if (!incoming) return tl::unexpected<Error>(incoming.error());
-  if (incoming->attributes.move) {
-    ByteReader watermarks(incoming->attributes.move->watermarks);
-    world_.dispatcher.watermarks().merge(watermarks);
-  }
+  const std::string watermarks = incoming->attributes.move.value_or(MoveAttributes()).watermarks;
+  ByteReader r(watermarks);
+  world_.dispatcher.watermarks().merge(r);
+  const bool merges = world_.sessions.find(incoming->session->client_id) != nullptr;
   const bool subscribed = !incoming->subscriptions.empty();
-  arrive(std::move(*incoming), Origin::move, newer, backlog, now);
+  Session& session = arrive(std::move(*incoming), Origin::move, newer, backlog, now);
+  std::vector<Outgoing> early = expected_.end(session.client_id, watermarks);
+  if (!merges) arrivals_.take_early(session, std::move(early));
   return subscribed;
 }
 

@@ -23,6 +23,7 @@
 #include "broker/channel/world.hpp"
 #include "broker/transfer/arrival_buffer.hpp"
 #include "broker/transfer/backlog_transfer.hpp"
+#include "broker/transfer/expected_sessions.hpp"
 #include "broker/transfer/session_merger.hpp"
 #include "broker/transfer/session_snapshot.hpp"
 
@@ -77,6 +78,7 @@ class SessionTransfer final : public Diversion {
   void arrival_over(std::string_view client_id, Now now);
   void tick(Now now);
   ArrivalBuffer& arrivals() { return arrivals_; }
+  ExpectedSessions& expected() { return expected_; }
 
   // --- disk: session_restart.cpp
   /// Up to `count` more persistent in-memory sessions, by client id; none: that was all. Durable ones write
@@ -170,6 +172,7 @@ class SessionTransfer final : public Diversion {
   Subscribing& subscribing_;
   BacklogTransfer backlogs_{world_};
   ArrivalBuffer arrivals_{world_};
+  ExpectedSessions expected_{world_, life_};
   SessionMerger merger_{world_, arrivals_, backlogs_};
   std::map<std::string, Leaving, std::less<>> leaving_;
   std::map<SubscribeToken, std::string> adopting_;

@@ -34,6 +34,7 @@
 #include "cluster/routing/slot.hpp"
 #include "mqtt/message.hpp"
 #include "node/contract/journal_messages.hpp"
+#include "node/contract/preparation_messages.hpp"
 
 namespace meshmq::node {
 
@@ -262,11 +263,12 @@ using ToControl =
           DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
           std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, ClientFlapping, SessionClaim,
           SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported, SessionImported,
-          SessionRelay, SessionAdopted, FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped,
-          SentAway, ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
-          WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
-          BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
-          HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone, ToControlIntegration, ToControlQueues>;
+          SessionRelay, SessionAdopted, SessionDescribed, SessionExpected, FlushBarrierPassed,
+          FlushBarrierWanted, WillLeft, WillDropped, SentAway, ClientsGone, SessionsSnapshotted,
+          SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled, SessionCommitted, JournalRead,
+          PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead, BacklogStaged, MessagesEvicted,
+          SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone,
+          ToControlIntegration, ToControlQueues>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -308,8 +310,10 @@ struct PeerGone {
   Slot slot;
 };
 struct MembersChanged {
-  bool alone = true;     ///< there are no other members, reachable or not
-  bool complete = true;  ///< all others are reachable
+  bool alone = true;         ///< there are no other members, reachable or not
+  bool complete = true;      ///< all others are reachable
+  bool may_resend = false;   ///< see absent_nodes_may_resend()
+  bool older_nodes = false;  ///< a member is not known to have cluster::wire::feature_identity
 
   friend bool operator==(const MembersChanged&, const MembersChanged&) = default;
 };
@@ -409,6 +413,12 @@ struct PauseClients {
 struct QuorumLease {
   TimePoint end{};
 };
+/// See SessionLife::restore_will().
+struct RestoreWill {
+  std::string client_id;
+  mqtt::MessagePtr message;
+  std::uint32_t delay_s = 0;
+};
 /// Disconnects this many clients.
 struct SendAway {
   std::size_t count = 0;
@@ -487,17 +497,17 @@ struct ToWorkerIntegration {
   std::shared_ptr<const IntegrationCommand> command;
 };
 using ToWorker =
-    OneOf<SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone, MembersChanged,
-          ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, AclChanged, AccessRevoked,
-          AnswersForgotten, Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone, SessionKnown,
-          SessionExport, SessionImport, SessionRelayed, SessionCaughtUp, SessionArrivalOver,
-          SessionLeavingOver, SessionTakeBack, SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd,
-          JournalOpened, SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten,
-          EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
-          SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, KeepExpired,
-          ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues,
-          StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints,
-          FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration,
-          ToWorkerQueues>;
+    OneOf<SubscribeDone, RestoreWill, DescribeSession, ExpectSession, ExclusiveLost, Retained, DelayDone,
+          PeerUp, PeerDown, PeerGone, MembersChanged, ConfigChanged, MemoryChanged, WatchesChanged,
+          AccessChanged, AclChanged, AccessRevoked, AnswersForgotten, Admitted, PublishRequest, Query,
+          ShutDown, SendAway, ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed,
+          SessionCaughtUp, SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFlushBarrier,
+          SnapshotSessions, SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed, RoutesRestored,
+          ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers, CommitSession,
+          SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited,
+          DiscardRestored, HoldForRestored, AssignWills, KeepExpired, ProcessesChanged, ExpectDuplicates,
+          ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
+          CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, PauseClients,
+          QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues>;
 
 }  // namespace meshmq::node

@@ -4,14 +4,17 @@
 #include <string>
 #include <vector>
 
+#include <utility>
 #include "cluster/cluster.hpp"
+#include "cluster/members/quorum.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/ports.hpp"
 
 namespace meshmq::node {
 
-/// A member is met once its routes have arrived. Thread rule: one owner.
+/// A member is met once its routes have arrived. A pause counts as a restart, because routes change without
+/// the paused node. Thread rule: one owner.
 class FirstMeetings final : public ControlPart {
  public:
   FirstMeetings(const Config& config, ControlPorts& ports, cluster::Cluster& cluster)
@@ -21,10 +24,14 @@ class FirstMeetings final : public ControlPart {
   }
 
   bool answer_waiting(Now) override {
+    const cluster::Quorum& quorum = cluster_.quorum();
+    const bool resumes = quorum.settled() && std::exchange(pauses_, quorum.pauses()) != quorum.pauses();
+    if (resumes && ports_.journal_disk() != nullptr) unmet_ = cluster_.membership().others();
     const auto is_over = [this](const std::string& node) {
       return cluster_.replicator().in_sync_with(node) || !cluster_.membership().is_member(node);
     };
-    if (std::erase_if(unmet_, is_over) != 0) tell_workers(ports_, config_.workers, UnmetMembers{unmet_});
+    if (std::erase_if(unmet_, is_over) != 0 || resumes)
+      tell_workers(ports_, config_.workers, UnmetMembers{unmet_});
     return false;
   }
 
@@ -33,6 +40,7 @@ class FirstMeetings final : public ControlPart {
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
   std::vector<std::string> unmet_;
+  std::uint64_t pauses_ = 0;
 };
 
 }  // namespace meshmq::node

@@ -6,8 +6,10 @@
 #include <optional>
 
 #include "base/hash.hpp"
+#include "broker/session/former_owners.hpp"
 #include "node/contract/envelope_wire.hpp"
 #include "node/contract/flush_barrier.hpp"
+#include "node/forwarding/hint_batch.hpp"
 
 namespace meshmq::node {
 
@@ -16,14 +18,18 @@ namespace {
 /// No frame is delayed this long, so a larger difference means that a clock was changed.
 constexpr WallMillis clock_step = 5000;
 
-/// Removes from the envelope what this sender has delivered before. False: nothing is left.
-bool take_once(ForwardOrigin& origin, Envelope& envelope) {
-  const bool once = envelope.message->qos() != mqtt::QoS::at_most_once && envelope.ordinary();
-  if (!once || origin.take_id(envelope.message->id())) return true;
+/// A message that the sender's previous process has delivered here already.
+[[gnu::cold]] void take_repeated(const Envelope& envelope, std::vector<Envelope>& received) {
+  // It was routed anew, so it is also meant for the sessions that have moved here since.
+  if (!envelope.message->sequenced()) {
+    HintBatch batch(envelope.message->created_at());
+    batch.add({0, std::string(broker::FormerOwners::anywhere), envelope.message});
+    received.push_back(batch.envelope());
+  }
   // The group members were picked anew, and it is unknown whether the first ones got the message.
   if (envelope.picks)
-    envelope.picks = std::make_shared<const broker::PickList>(false, envelope.picks->picks());
-  return envelope.picks != nullptr;
+    received.push_back(
+        {envelope.message, std::make_shared<const broker::PickList>(false, envelope.picks->picks())});
 }
 
 }  // namespace
@@ -61,6 +67,11 @@ void ForwardLinks::peer_up(const PeerUp& peer, Now now) {
 bool ForwardLinks::usable(Slot slot) const {
   const auto it = outbound_.find(slot);
   return it != outbound_.end() && it->second->peer_up;
+}
+
+bool ForwardLinks::reaches(std::string_view node) const {
+  return std::ranges::any_of(
+      outbound_, [&](const auto& item) { return item.second->peer_up && item.second->node == node; });
 }
 
 bool ForwardLinks::autoclean_is_near(Now now) const {
@@ -362,7 +373,11 @@ void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std:
       discards_.add(broker::Discard::malformed);
       continue;
     }
-    if (!take_once(origin, *envelope)) continue;
+    const bool once = envelope->message->qos() != mqtt::QoS::at_most_once && envelope->ordinary();
+    if (once && !origin.take_id(envelope->message->id())) {
+      take_repeated(*envelope, received);
+      continue;
+    }
     if (!is_flush_barrier(*envelope)) ++received_;
     received.push_back(std::move(*envelope));
   }

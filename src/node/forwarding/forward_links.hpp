@@ -70,6 +70,7 @@ class ForwardLinks {
   std::vector<Token> peer_gone(Slot slot, std::vector<HandedBack>& back);
   /// Whether a message forwarded there now is likely to arrive soon.
   bool usable(Slot slot) const;
+  bool reaches(std::string_view node) const;
   /// An unreachable node is about to be autocleaned, which ends its routes.
   bool autoclean_is_near(Now now) const;
 

@@ -21,6 +21,7 @@ bool is_among(const std::string& node, const std::vector<std::string>& nodes) {
 void HintReplay::add(broker::JournalHint hint) {
   Box& box = boxes_[hint.node];
   if (hint.row == 0) hint.row = worker_.broker.journal().write(broker::RowKind::hint, hint_value(hint));
+  box.inherited = box.inherited || hint.for_residents;
   box.ids.insert(hint.message->id());
   box.bytes += hint.message->footprint();
   box.hints.push_back(std::move(hint));
@@ -110,6 +111,16 @@ bool HintReplay::all_have_committed() const {
          });
 }
 
+/// When nodes pause one after another, sessions resume while a former owner is still missing. They order only
+/// the hints that they have by then.
+bool HintReplay::is_being_collected(const std::string& node, const Box& box) const {
+  if (!worker_.config.pauses_minority()) return false;
+  const SessionPlacement& known = *placement_;
+  const bool is_resuming = node == worker_.config.name || links_.reaches(node);
+  const bool wave_waits = known.promoting && !(known.promoted.empty() && known.partly_promoted.empty());
+  return (box.inherited && is_resuming) || wave_waits;
+}
+
 void HintReplay::advance(const std::function<bool(const std::string&)>& has_all, Now now) {
   if (boxes_.empty()) return;
   const SessionPlacement& known = *placement_;
@@ -118,19 +129,16 @@ void HintReplay::advance(const std::function<bool(const std::string&)>& has_all,
     while (done && box.offered != 0) erase_first(box);
     const bool sessions_run = is_among(node, known.promoted) || is_among(node, known.partly_promoted) ||
                               (!is_among(node, known.missing) && has_all(node));
-    while (sessions_run && box.offered < box.hints.size()) offer(box, now);
+    if (!sessions_run && !is_being_collected(node, box)) continue;
+    while (box.offered < box.hints.size()) offer(box, now);
   }
   std::erase_if(boxes_, [](const auto& item) { return item.second.hints.empty(); });
 }
 
 void HintReplay::offer(Box& box, Now now) {
-  std::string payload;
-  ByteWriter w(payload);
-  w.u64(static_cast<std::uint64_t>(now.wall));
-  for (; box.offered < box.hints.size() && payload.size() < offer_bytes; ++box.offered)
-    w.bytes32(hint_value(box.hints[box.offered]));
-  const Envelope envelope{mqtt::Message::make(
-      {.topic = hints_topic, .payload = payload, .qos = mqtt::QoS::at_least_once, .created_at = now.wall})};
+  HintBatch batch(now.wall);
+  while (box.offered < box.hints.size() && batch.bytes() < offer_bytes) batch.add(box.hints[box.offered++]);
+  const Envelope envelope = batch.envelope();
   for (const Slot slot : placement_->replay_targets) {
     last_offers_[slot] = UINT64_MAX;
     if (!links_.usable(slot)) continue;

@@ -13,6 +13,7 @@
 #include "node/contract/worker_context.hpp"
 #include "node/forwarding/forward_links.hpp"
 #include "node/forwarding/handover_wire.hpp"
+#include "node/forwarding/hint_batch.hpp"
 #include "node/forwarding/unflushed_peers.hpp"
 
 namespace meshmq::node {
@@ -60,23 +61,22 @@ class HintReplay {
   void committed_here() { --uncommitted_here_; }
 
   static bool are_in(const mqtt::Message& message) {
-    return message.topic() == hints_topic && message.publisher().empty();
+    return message.topic() == HintBatch::topic && message.publisher().empty();
   }
   /// Delivers a batch of replayed hints to this worker's sessions.
   void take(const mqtt::Message& wrapped, Now now);
 
  private:
-  /// No client can publish to it [MQTT-1.5.4-2].
-  static constexpr std::string_view hints_topic{"$\0late", 6};
-
   struct Box {
     std::deque<broker::JournalHint> hints;
     std::unordered_set<std::uint64_t> ids;
     std::size_t bytes = 0;
     std::size_t offered = 0;  ///< how many were offered since the placement changed
+    bool inherited = false;   ///< no link has these hints, so only a replay brings them to their node
   };
 
   void update_located();
+  bool is_being_collected(const std::string& node, const Box& box) const;
   void erase_first(Box& box);
   void park(broker::JournalHint hint);
   void offer(Box& box, Now now);

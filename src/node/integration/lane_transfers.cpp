@@ -27,7 +27,8 @@ void LaneTransfers::submit(const std::string& lane, Now now) {
   if (std::exchange(transfer.submitted, true)) return;
   broker::RuleOutputs outputs;
   for (const mqtt::MessagePtr& output : transfer.replacements)
-    outputs.push_back(mqtt::Message::make(broker::older_nodes::redated(*output, now)));
+    outputs.push_back(
+        mqtt::Message::make(worker_.broker.publishing().older_nodes().for_late_routing(*output, now)));
   const auto done = [this, lane](broker::PublishRefusal refusal) {
     std::deque<Transfer>& waiting = lanes_.at(lane);
     waiting.front().submitted = false;

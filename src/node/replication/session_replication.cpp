@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/contract/lane_name.hpp"
+#include "node/contract/absent_nodes.hpp"
 #include "node/replication/rack_order.hpp"
 
 namespace meshmq::node {
@@ -289,9 +290,11 @@ bool SessionReplication::promote_replica(const std::string& primary, const std::
   if (!client_id.empty()) look_up(client_id);
   return replica_reports_.any_replica([&](const ReplicaInfo& replica) {
     if (lookups_.is_absent(client_id, replica)) return false;
+    // The primary may have got sessions before this node started, or while it was paused.
+    const bool rows_unknown = failover_.incarnation_of(replica.primary) == 0 ||
+                              (cluster.quorum().pauses() != 0 && !replica_reports_.is_outdated(replica));
     const bool meant =
-        primary.empty() ? failover_.incarnation_of(replica.primary) == 0 && !cluster.running(replica.primary)
-                        : replica.primary == primary;
+        primary.empty() ? rows_unknown && !cluster.running(replica.primary) : replica.primary == primary;
     // A primary that returned with less data has no directory rows for the missing sessions.
     if (!meant)
       return primary.empty() && (replica.state >= ReplicaInfo::State::promoting ||
@@ -433,7 +436,7 @@ void SessionReplication::tick(Now now) {
   if (std::exchange(has_room_, room) != room) context_.changed = true;
   // A paused node sends the originals when it returns, however late.
   if (context_.cluster.quorum().enabled() && !duplicates_.empty() &&
-      (!context_.cluster.everybody_runs() || !context_.cluster.membership().missing().empty())) {
+      absent_nodes_may_resend(context_.cluster)) {
     for (auto& [id, until] : duplicates_) until = now.mono + context_.config.forward_keep;
   }
   if (std::erase_if(duplicates_, [&](const auto& item) { return item.second <= now.mono; }) != 0)

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/contract/home_worker.hpp"
+#include "node/contract/absent_nodes.hpp"
 
 namespace meshmq::node {
 
@@ -252,7 +253,8 @@ void JournalStore::tick(Now now) {
   reads_.tick(now);
   erase_garbage();
   if (size() + sessions_.shutdown_snapshots().size() == 0) enable_worker_acks(false);
-  if (!cluster_.everybody_runs() || !qos2_records_.empty() || writer_.failing()) incomplete_at_ = now.mono;
+  if (absent_nodes_may_resend(cluster_) || !qos2_records_.empty() || writer_.failing())
+    incomplete_at_ = now.mono;
   for (; !dedup_rows_.empty(); dedup_rows_.pop_front()) {
     const DedupRow& oldest = dedup_rows_.front();
     if (dedup_id_count_ <= dedup_ids_max &&

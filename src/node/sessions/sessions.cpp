@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "broker/contract/home_worker.hpp"
+#include "cluster/members/quorum.hpp"
 
 namespace meshmq::node {
 
@@ -39,6 +40,7 @@ void Sessions::handle(SessionRegistered& m, Now now) {
 
 void Sessions::peer(const PeerEvent& event, Now now) {
   if (!std::holds_alternative<PeerWent>(event.what)) return;
+  preparation_.peer_down(event.node);
   gate_.peer_down(event.node);
   moves_.peer_down(event.node, now);
 }
@@ -48,6 +50,7 @@ bool Sessions::is_gated(std::string_view frame) const {
 }
 
 void Sessions::frame(const std::string& node, std::string_view bytes, Now now) {
+  if (preparation_.frame(node, bytes)) return;
   if (!is_gated(bytes)) return moves_.message(node, bytes, now);
   gate_.wait(node, [this, node, request = std::string(bytes)](Now at) { moves_.message(node, request, at); });
 }
@@ -55,8 +58,12 @@ void Sessions::frame(const std::string& node, std::string_view bytes, Now now) {
 bool Sessions::send_to_peer(const std::string& node, std::string bytes) {
   if (!is_gated(bytes) || node == config_.name || !cluster_.running(node))
     return cluster_.send_message(node, std::move(bytes));
-  gate_.wait(node,
-             [this, node, request = std::move(bytes)](Now) { (void)cluster_.send_message(node, request); });
+  const auto enter_gate = [this, node, bytes] {
+    gate_.wait(node, [this, node, bytes](Now) { (void)cluster_.send_message(node, bytes); });
+  };
+  const auto request = wire::decode(bytes);
+  cluster_.quorum().participates(node) ? preparation_.begin(node, get<wire::TakeOver>(*request), enter_gate)
+                                       : enter_gate();
   return true;
 }
 

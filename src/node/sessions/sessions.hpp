@@ -16,6 +16,7 @@
 #include "node/contract/ports.hpp"
 #include "node/sessions/flush_barriers.hpp"
 #include "node/sessions/move_gate.hpp"
+#include "node/sessions/move_preparation.hpp"
 #include "node/sessions/session_moves.hpp"
 #include "node/sessions/shutdown_snapshots.hpp"
 #include "node/tables/store_writer.hpp"
@@ -49,6 +50,8 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   requires requires(SessionMoves& moves, Moving& m, Now now) { moves.handle(m, now); }
   void handle(Moving& m, Now now) { moves_.handle(m, now); }
   void handle(SessionRegistered& m, Now now);
+  void handle(const SessionDescribed& m, Now) { preparation_.handle(m); }
+  void handle(const SessionExpected& m, Now) { preparation_.handle(m); }
 
   FrameOwner frames() const override { return FrameOwner::sessions; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
@@ -119,6 +122,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   SessionMoves moves_;
   ShutdownSnapshots shutdown_snapshots_;
   PeerGate<Client> connacks_;
+  MovePreparation preparation_{*this};
   MoveGate gate_{cluster_, flush_barriers_};
 };
 

@@ -61,7 +61,8 @@ bool WorkerSessions::is_put_off(Message& m) {
 
 void WorkerSessions::handle(const MembersChanged& m, Now) {
   alone_ = m.alone;
-  all_members_run_ = m.complete;
+  all_members_run_ = m.complete && !m.may_resend;
+  worker_.broker.publishing().older_nodes().present = m.older_nodes;
   worker_.broker.journal().set_all_members_run(all_members_run_ && !promoting_);
 }
 
@@ -203,6 +204,10 @@ void WorkerSessions::handle(const PauseClients& m, Now now) {
   if (!m.on) first_row_ = broker::SessionTransfer::all_rows;
   worker_.broker.clients().pause(m.on, now);
   if (m.on) worker_.broker.lanes().abandon_new(now);
+}
+
+void WorkerSessions::handle(const RestoreWill& m, Now) {
+  if (!frozen_) worker_.broker.life().restore_will(m.client_id, *m.message, m.delay_s);
 }
 
 void WorkerSessions::handle(const ShutDown&, Now now) {

@@ -44,6 +44,7 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const ListMovableSessions& m, Now now);
   void handle(const FenceClients& m, Now now);
   void handle(const PauseClients& m, Now now);
+  void handle(const RestoreWill& m, Now now);
   void handle(const ShutDown& m, Now now);
   void handle(const SnapshotSessions& m, Now now);
   void handle(const SessionRestore& m, Now now);

@@ -10,12 +10,18 @@ void HeldWills::hold(const WillRows::Rows& rows, Now now) {
   for (const auto& [client_id, value] : rows) {
     const std::optional<LeftWill> will = decode_will(value);
     if (!will || contains(client_id)) continue;
-    held_[client_id] = {will->message, moves_.directory().row_of(client_id).stamp};
     const Duration offline(will->detached_at == 0 ? 0
                                                   : std::max<WallMillis>(now.wall - will->detached_at, 0));
-    due_.emplace(now.mono + std::chrono::seconds(will->delay_s) - offline,
-                 std::pair(client_id, will->message));
+    const TimePoint due = now.mono + std::chrono::seconds(will->delay_s) - offline;
+    held_[client_id] = {will->message, moves_.directory().row_of(client_id).stamp, will->delay_s, due};
+    due_.emplace(due, std::pair(client_id, will->message));
+    offers_.emplace_back(now.mono, client_id);
   }
+}
+
+bool HeldWills::is_over(const std::string& client_id, const Held& held) const {
+  const std::optional<RowStamp> newest = moves_.newest_running(client_id);
+  return held.taken || (newest && !is_promoted(*newest) && held.session < *newest);
 }
 
 void HeldWills::publish_due(Now now) {
@@ -23,11 +29,34 @@ void HeldWills::publish_due(Now now) {
        ++i) {
     const auto [client_id, will] = std::move(due_.extract(due_.begin()).mapped());
     const auto held = held_.find(client_id);
-    if (held == held_.end() || held->second.message != will) continue;
-    const std::optional<RowStamp> newest = moves_.newest_running(client_id);
-    const bool reconnected = newest && !is_promoted(*newest) && held->second.session < *newest;
-    reconnected ? end(client_id) : publish(client_id, will, now);
+    if (held == held_.end() || held->second.message != will || now.mono < held->second.due) continue;
+    is_over(client_id, held->second) ? end(client_id) : publish(client_id, will, now);
   }
+}
+
+void HeldWills::return_to_sessions(std::size_t count, Now now) {
+  for (; count > 0 && !offers_.empty() && offers_.front().first <= now.mono; --count) {
+    const std::string client_id = std::move(offers_.front().second);
+    offers_.pop_front();
+    const auto it = held_.find(client_id);
+    if (it == held_.end()) continue;
+    const TimePoint next = now.mono + std::chrono::seconds(1);
+    if (Held& held = it->second; is_over(client_id, held)) {
+      end(client_id);
+    } else if ((held.offered ? next : now.mono) < held.due) {
+      held.offered = true;
+      // The session must have time to take it, or both would publish it.
+      if (held.due < next) due_.emplace(held.due = next, std::pair(client_id, held.message));
+      give_back({client_id, held.message, held.delay_s});
+      offers_.emplace_back(next, client_id);
+    }
+  }
+}
+
+void HeldWills::row_set(std::string_view client_id) {
+  const auto it = held_.find(client_id);
+  // It is this will, or that of a later connection.
+  if (it != held_.end() && it->second.offered) it->second.taken = true;
 }
 
 void HeldWills::publish(const std::string& client_id, const mqtt::MessagePtr& will, Now now) {

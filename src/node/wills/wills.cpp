@@ -5,6 +5,7 @@
 #include <variant>
 #include "node/tables/deferred_message.hpp"
 
+#include "broker/contract/home_worker.hpp"
 #include "cluster/members/quorum.hpp"
 
 namespace meshmq::node {
@@ -30,7 +31,9 @@ Wills::Wills(const Config& config, ControlPorts& ports, std::uint64_t incarnatio
   running_.self = broker::process_tag(config.name, incarnation);
   rows_.on_set = [this](Slot owner, std::string_view client_id, std::string_view) {
     reconnections_.row_set(owner, client_id);
+    if (owner != own_slot) held_.row_set(client_id);
   };
+  held_.give_back = std::bind_front(&Wills::give_back, this);
   rows_.on_erase = [this, of_dead_wills = rows_.on_erase](Slot owner, const std::string& client_id,
                                                           std::string value) {
     of_dead_wills(owner, client_id, std::move(value));
@@ -75,7 +78,7 @@ bool Wills::is_connected_with_will(std::string_view client_id) const {
 }
 
 bool Wills::refutes(const mqtt::Message& will, const mqtt::Message* previous, RowStamp of_previous) const {
-  if (self_.refute(will)) return true;
+  if (self_.refute(will) && !presumptions_are_true()) return true;
   const std::string client_id(will.publisher());
   if (previous == nullptr || previous->publisher() != client_id || previous->will() != mqtt::WillKind::none)
     return false;
@@ -104,6 +107,7 @@ void Wills::undo_if_refuted(const ClearingWills::Match& match) const {
 
 void Wills::frame(const std::string& node, std::string_view bytes, Now now) {
   if (static_cast<PeerFrame>(bytes.front()) == PeerFrame::outstanding) return held_.handle_outstanding(bytes);
+  if (static_cast<PeerFrame>(bytes.front()) == PeerFrame::returned_will) return take_back(bytes);
   if (static_cast<PeerFrame>(bytes.front()) != PeerFrame::cleared) return dead_.message(node, bytes);
   for (const ClearingWills::Match& match : clearing_.receive(bytes, now.mono)) undo_if_refuted(match);
 }
@@ -119,13 +123,24 @@ void Wills::tick(Now now) {
   };
   if (!reconnections_.tick(is_absent, now.mono)) return;
   running_.reconnected = reconnections_.lists();
-  tell_workers(ports_, config_.workers, ProcessesChanged{running_});
+  tell_running();
+}
+
+/// Under pause_minority, a process whose wills others have published had closed all its connections.
+bool Wills::presumptions_are_true() const {
+  return cluster_.quorum().enabled() && cluster_.quorum().nonparticipants().empty();
+}
+
+void Wills::tell_running() {
+  ProcessesChanged changed{running_};
+  if (presumptions_are_true()) changed.running.tags.clear();
+  tell_workers(ports_, config_.workers, changed);
 }
 
 void Wills::set_running(const std::string& node, bool runs) {
   const std::uint64_t tag = broker::process_tag(node, peers_[node].incarnation);
   runs ? (void)running_.tags.insert(tag) : (void)running_.tags.erase(tag);
-  tell_workers(ports_, config_.workers, ProcessesChanged{running_});
+  tell_running();
 }
 
 void Wills::hear(const std::string& node, const PeerCame& peer, Now now) {
@@ -198,6 +213,26 @@ void Wills::publish_due(Now now) {
   if (submissions_.paused() || !cluster_.quorum().settled()) return;
   dead_.tick(now);
   held_.publish_due(now);
+  held_.return_to_sessions(DeadWills::wills_per_tick, now);
+}
+
+void Wills::give_back(const RestoreWill& will) {
+  std::string bytes;
+  ByteWriter w(bytes);
+  node::write(w, PeerFrame::returned_will);
+  w.bytes16(will.client_id);
+  w.bytes(encode_will({will.message, will.delay_s}));
+  const std::string holder = moves_.holder(will.client_id);
+  if (moves_.has_session(will.client_id)) return take_back(bytes);
+  if (cluster_.quorum().participates(holder)) send(holder, bytes);
+}
+
+void Wills::take_back(std::string_view frame) {
+  ByteReader r(frame.substr(1));
+  const std::string client_id(r.bytes16());
+  if (const std::optional<LeftWill> will = decode_will(r.rest()))
+    ports_.to_worker(broker::home_worker(client_id, config_.workers),
+                     RestoreWill{client_id, will->message, will->delay_s});
 }
 
 void Wills::publish(const mqtt::MessagePtr& will) {

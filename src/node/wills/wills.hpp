@@ -48,6 +48,8 @@ class Wills final : public ControlPart, private DeadWillsPorts {
 
   /// The node pauses: its workers drop their wills, and HeldWills takes over.
   void hold(Now now);
+  /// The node stops, and only its sessions can keep the wills that it holds.
+  void shut_down(Now now) { held_.return_to_sessions(SIZE_MAX, now); }
   void handle(const WillLeft& m, Now now);
   void handle(const WillDropped& m, Now now);
   FrameOwner frames() const override { return FrameOwner::wills; }
@@ -89,8 +91,12 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   bool is_restored(ClientKey key, RowStamp row) const;
   bool is_connected_with_will(std::string_view client_id) const;
   void undo_if_refuted(const ClearingWills::Match& match) const;
+  bool presumptions_are_true() const;
+  void tell_running();
   void set_running(const std::string& node, bool runs);
   void publish_due(Now now);
+  void give_back(const RestoreWill& will);
+  void take_back(std::string_view frame);
   void hear_row(ClientKey key, std::string_view node, RowStamp row);
   /// The size of this client's row; 0: there is none.
   std::size_t bytes_of(const std::string& client_id) const;
