@@ -43,6 +43,8 @@ meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all)
 # These scenarios depend on a race that only some seeds meet.
 meshmq_sim_test(stop_beside_paused_node SEEDS 200 OPTIONS --regression stop_beside_paused_node)
 meshmq_sim_test(partition_during_move SEEDS 200 OPTIONS --regression partition_during_move)
+meshmq_sim_test(minority_during_move SEEDS 300 OPTIONS --regression minority_during_move)
+meshmq_sim_test(minority_in_turn SEEDS 60 OPTIONS --regression minority_in_turn)
 meshmq_sim_test(return_to_full_buffers SEEDS 100 OPTIONS --regression return_to_full_buffers)
 meshmq_sim_test(order_after_moves_and_failover SEEDS 100 OPTIONS --regression order_after_moves_and_failover)
 meshmq_sim_test(crash_behind_new_partition SEEDS 200 OPTIONS --regression crash_behind_new_partition)

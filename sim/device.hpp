@@ -47,6 +47,7 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
 
   const std::string& id() const { return id_; }
   const std::string& filter() const { return filter_; }
+  mqtt::Version version() const { return version_; }
   bool idle() const { return connection_ == nullptr; }
   bool ready() const { return ready_; }
   /// The broker has not begun to close the connection either.

@@ -75,6 +75,10 @@ int main(int argc, char** argv) {
   app.add_option("--features", scenarios.plan.features, "with --combined: exactly these features")
       ->delimiter(',')
       ->check(CLI::IsMember(meshmq::sim::feature_names()));
+  app.add_option("--with", scenarios.plan.with,
+                 "with --combined: these features, and a random subset of the others")
+      ->delimiter(',')
+      ->check(CLI::IsMember(meshmq::sim::feature_names()));
   app.add_option("--faults", scenarios.plan.faults, "with --combined: only this kind of faults")
       ->check(CLI::IsMember(meshmq::sim::fault_kind_names()));
   app.add_option("--regression", scenarios.regression, "a written scenario; the seed varies its timing")

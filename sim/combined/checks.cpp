@@ -15,9 +15,16 @@ using broker::RowKind;
 void Combined::add_counted(Process& process, CountedLosses& sum) {
   for (std::size_t i = 0; i < process.workers(); ++i) {
     const broker::Metrics& metrics = process.worker(i).broker().metrics();
+    sum.refused += metrics.packets_publish_dropped;
     sum.evicted += metrics.messages_evicted_acknowledged;
     sum.expired += metrics.messages_dropped_expired + metrics.delivery_dropped_expired;
   }
+}
+
+CountedLosses Combined::counted() const {
+  CountedLosses sum = counted_;
+  for (const auto& [node, process] : processes_) add_counted(*process, sum);
+  return sum;
 }
 
 void Combined::check_clients(Violations& found) {
@@ -25,9 +32,7 @@ void Combined::check_clients(Violations& found) {
   for (const Client& client : clients_) {
     if (client.device->settings.will && !wills_survive_) ledger_.forgive(*client.device->settings.will);
   }
-  CountedLosses counted = counted_;
-  for (const auto& [node, process] : processes_) add_counted(*process, counted);
-  outcome_.promises = ledger_.check(counted, found);
+  outcome_.promises = ledger_.check(counted(), found);
   for (const Client& client : clients_) {
     if (client.gone) continue;
     const Device& device = *client.device;

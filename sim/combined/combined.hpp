@@ -92,6 +92,8 @@ class Combined final : public Scenario {
     MessageId ordered_from = 0;       ///< earlier messages were in transit when a crash interrupted its move
     std::set<std::string> visited{};  ///< nodes that it has connected to
     bool gone = false;                ///< a client with a will, after its only connection
+    /// Its messages that MQTT 5 can refuse, with CountedLosses::refused at the time of sending.
+    std::vector<std::pair<MessageId, std::uint64_t>> refusable{};
   };
   using Violations = std::vector<std::string>;
 
@@ -107,6 +109,7 @@ class Combined final : public Scenario {
   void act();
   void connect(Client& client);
   void disconnect(Client& client);
+  void connected(const Client& client);
   void owe_will(Client& client);
   void publish(Client& client);
   void submit(MessageId message, const std::string& topic);
@@ -137,6 +140,7 @@ class Combined final : public Scenario {
 
   // --- checks.cpp
   static void add_counted(Process& process, CountedLosses& sum);
+  CountedLosses counted() const;
   void check_clients(Violations& found);
   void check_retained(Violations& found);
   /// Deduplication ids stay for half a minute, which only some runs wait for.

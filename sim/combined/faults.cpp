@@ -54,7 +54,6 @@ void Combined::power_off(const std::string& node, Micros time) {
   }
   crash(node);
   scheduler.after(time + 1_ms, [this, node] { start(node); });
-  Minority::interrupt_moves(*this, time);
 }
 
 void Combined::stop(const std::string& node, std::function<void()> stopped) {
@@ -122,7 +121,6 @@ void Combined::pause(const std::string& node, Micros time) {
   note("pause " + node);
   ++outcome_.faults;
   exact_ = exact_ && (names_.size() == 1 || plan_.config.pauses_minority());
-  Minority::interrupt_moves(*this, time);
   find(node)->pause(time);
 }
 

@@ -49,6 +49,27 @@ bool Ledger::matches(MessageId message, Subscriptions subscription) const {
   return message < entries_.size() && (matching(entries_[message].publication.topic) & subscription) != 0;
 }
 
+void Ledger::retransmit(const std::string& publisher) {
+  for (Entry& entry : entries_) {
+    if (entry.acknowledged_at < 0 && entry.publication.publisher == publisher) entry.retransmitted = true;
+  }
+}
+
+bool Ledger::owe_retransmissions(MessageId message, Subscriptions to) {
+  const Publication& first = entries_[message].publication;
+  if (!entries_[message].retransmitted || first.qos != mqtt::QoS::at_least_once) return false;
+  for (MessageId later = message + 1; later < entries_.size(); ++later) {
+    Entry& entry = entries_[later];
+    const Publication& other = entry.publication;
+    const bool follows =
+        other.publisher == first.publisher && other.topic == first.topic && other.qos == first.qos;
+    if (!follows || !other.is_ordered() || other.retain || (entry.received & to) == 0) continue;
+    if (!entry.retransmitted) return false;
+    entry.received &= ~to;
+  }
+  return true;
+}
+
 void Ledger::cancel(Subscriptions subscription) {
   for (Entry& entry : entries_) entry.owed &= ~subscription;
 }

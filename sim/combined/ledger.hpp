@@ -14,6 +14,7 @@ namespace meshmq::sim {
 struct CountedLosses {
   std::uint64_t evicted = 0;
   std::uint64_t expired = 0;
+  std::uint64_t refused = 0;
 };
 
 /// An acknowledged message must reach every subscription that it matched when it was published. Two reasons
@@ -30,6 +31,7 @@ class Ledger {
     Subscriptions received = 0;
     Micros published_at = 0;
     Micros acknowledged_at = -1;
+    bool retransmitted = false;
   };
 
   /// Members of a group give the same name.
@@ -42,6 +44,11 @@ class Ledger {
   bool receive(MessageId message, Subscriptions by);
   bool matches(MessageId message, Subscriptions subscription) const;
   void forgive(MessageId message) { entries_[message].owed = 0; }
+  /// The publisher has reconnected, and sends its unacknowledged messages again.
+  void retransmit(const std::string& publisher);
+  /// A QoS 1 transmission that was never acknowledged may arrive early. The retransmissions that follow
+  /// `message` are then still owed, in order. False: another message has overtaken it.
+  bool owe_retransmissions(MessageId message, Subscriptions to);
   void waive_order(MessageId message) { entries_[message].publication.publisher.clear(); }
   /// The subscription has ended with its session, and is owed nothing any more.
   void cancel(Subscriptions subscription);

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <limits>
+
 #include <utility>
 #include <vector>
 
@@ -14,25 +14,11 @@ namespace {
 /// A silent link is given up, and then the lease of one of its ends runs out.
 constexpr Micros pause_time_max = 10_s;
 constexpr std::size_t late_clients_max = 2;
-constexpr MessageId unordered = std::numeric_limits<MessageId>::max();
 
 }  // namespace
 
-void Minority::interrupt_moves(Combined& run, Micros time) {
-  if (!run.plan_.config.pauses_minority() || !run.plan_.wandering) return;
-  for (Combined::Client& client : run.clients_) {
-    const bool connecting = !client.device->idle() && !client.device->ready();
-    if (!connecting && client.connecting_since + 300_ms <= run.scheduler.now_us()) continue;
-    if (std::exchange(client.ordered_from, unordered) == unordered) continue;
-    run.scheduler.after(time + pause_time_max, [&run, &client] {
-      client.ordered_from = static_cast<MessageId>(run.ledger_.entries().size());
-    });
-  }
-}
-
 void Minority::watch_partition(Combined& run, const std::string& a, const std::string& b, Micros time) {
   run.verifiable_ = false;
-  interrupt_moves(run, time);
   run.scheduler.after(run.up_to(std::min(time + 1, pause_time_max)), [&run] {
     if (!run.over_ && run.clients_.size() < run.plan_.clients.size() + late_clients_max)
       run.add_client({.filter = "t/+", .late = true});
@@ -72,11 +58,9 @@ void Minority::cut_one_link(Combined& run) {
   run.wait(4_s);
 }
 
-/// Nodes fail one after another with undelivered buffers, which the guarantee of order does not cover.
 void Minority::cut_random_links(Combined& run) {
   while (run.clients_.size() < run.plan_.clients.size() + late_clients_max)
     run.add_client({.filter = "t/+", .late = true});
-  for (auto& client : run.clients_) client.ordered_from = unordered;
   for (int left = 6; left > 0; --left) {
     const std::string& one = run.any_node();
     const std::string& other = run.any_node();
@@ -92,10 +76,14 @@ void Minority::suspend_for_one_lease(Combined& run) {
 }
 
 void Minority::outlast_autoclean(Combined& run) {
-  run.isolate(run.any_node(), 330_s);
+  // Messages are being routed at the cut, and the node returns after their ids would have expired.
+  const Micros pace = std::exchange(run.pace_, 1_ms);
+  run.wait(50_ms);
+  run.pace_ = pace;
+  run.isolate(run.any_node(), 350_s);
   run.wait(6_s);
   run.stop_publishing();
-  run.wait(320_s);
+  run.wait(340_s);
   expect_serving(run, run.nodes().size() - 1);
   run.publishing_ = true;
   run.wait(12_s);
@@ -138,6 +126,55 @@ void Minority::recover_last_node(Combined& run) {
     (void)control.recover(true, now);
   });
   run.wait(2_s);
+}
+
+void Minority::interrupt_move(Combined& run) {
+  const std::size_t client = run.clients_.size() - 1;
+  const Micros pace = std::exchange(run.pace_, 2_ms);
+  run.visit(client, run.any_node(), true);
+  run.wait(run.up_to(40_ms));
+  const Micros time = run.up_to(9_s);
+  run.make_unreachable(run.any_node(), time);
+  run.wait(20_ms);
+  run.pace_ = pace;
+  run.wait(time + 1_s);
+}
+
+void Minority::partition_at_random(Combined& run) {
+  run.wait(run.up_to(500_ms));
+  const Micros time = run.up_to(10_s);
+  run.make_unreachable(run.any_node(), time);
+  run.wait(time + 1500_ms);
+}
+
+/// The first node to pause has missed where its sessions went, and the second cannot tell it.
+void Minority::resume_beside_paused_node(Combined& run) {
+  const std::vector<std::string>& nodes = run.nodes();
+  run.keep_connections();
+  run.visit(0, nodes[0], true);
+  run.wait(1_s);
+  run.partition(nodes[0], nodes[1], 30_s);
+  run.partition(nodes[0], nodes[2], 19_s);
+  run.wait(9_s);
+  run.visit(0, nodes[1], true);
+  run.wait(6_s);
+  run.partition(nodes[1], nodes[2], 15_s);
+  while (run.serving(nodes[0]) == nullptr && run.scheduler.now_us() < run.calm_at_) run.wait(5_ms);
+  run.visit(0, nodes[0], true);
+  run.visit(1, nodes[0], true);
+  run.wait(4_s);
+}
+
+/// The majority publishes the will, and its subscribers wait on the paused node.
+void Minority::outlast_wills(Combined& run) {
+  run.keep_connections();
+  run.stop_publishing();
+  for (std::size_t back = 1; back <= 2; ++back) run.visit(run.clients_.size() - back, run.node_of(0), true);
+  run.wait(1_s);
+  run.isolate(run.node_of(0), 75_s);
+  run.wait(3_s);
+  run.publishing_ = run.quiet_ = true;
+  run.wait(80_s);
 }
 
 }  // namespace meshmq::sim

@@ -146,7 +146,7 @@ Plan draw_plan(const PlanRequest& request, Random& random) {
   for (const Feature& feature : all_features) {
     const bool chosen = request.features.empty() ? random.percent(feature.percent)
                                                  : std::ranges::count(request.features, feature.name) != 0;
-    if (!chosen) continue;
+    if (!chosen && std::ranges::count(request.with, feature.name) == 0) continue;
     plan.features.push_back(&feature);
     if (feature.prepare != nullptr) feature.prepare(plan, random);
   }

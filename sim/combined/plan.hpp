@@ -46,6 +46,11 @@ struct Publication {
   bool through_api = false;
   bool through_bridge = false;
   std::string publisher{};  ///< empty unless a client sends it as a PUBLISH
+
+  /// An expired message can come back, as a duplicate or from the disk.
+  bool is_ordered() const {
+    return !publisher.empty() && delay_s == 0 && expiry_s == mqtt::no_message_expiry;
+  }
 };
 
 struct Plan;
@@ -89,6 +94,7 @@ struct PlanRequest {
   std::string faults{};
   std::size_t nodes = 0;
   std::optional<std::size_t> replicas{};
+  std::vector<std::string> with{};  ///< in addition to the random features
 };
 
 Plan draw_plan(const PlanRequest& request, Random& random);

@@ -411,6 +411,12 @@ std::vector<Regression> minority_regressions() {
       {"minority_suspended",
        {{"pause_minority", "qos2", "shared", "bridge"}, "losses", 3},
        Minority::suspend_for_one_lease},
+      {"minority_during_move", {{"pause_minority", "qos2"}, "losses", 3}, Minority::interrupt_move},
+      {"minority_at_random",
+       {.faults = "losses", .with = {"pause_minority", "wandering"}},
+       Minority::partition_at_random},
+      {"minority_in_turn", {{"pause_minority", "api"}, "losses", 3, 1}, Minority::resume_beside_paused_node},
+      {"minority_wills", {{"pause_minority", "wills"}, "losses", 3, 0}, Minority::outlast_wills},
       {"minority_restart", {{"pause_minority"}, "losses", 3}, Minority::restart_all},
       {"minority_recovered", {{"pause_minority"}, "losses", 3, 2}, Minority::recover_last_node},
   };

@@ -29,9 +29,7 @@ void Combined::add_client(const ClientPlan& plan) {
       [this, &client](MessageId message) { acknowledged(client, message); },
       [this, id] { exact_ ? violated(id + " lost its session") : note(id + " begins a new session"); },
       [this, id](const std::string& what) { violated(id + " " + what); },
-      [this, &client] {
-        if (outcome_.faults == 0) bound_latency(client, "CONNACK", client.connecting_since, latency_max);
-      }};
+      [this, &client] { connected(client); }};
   const bool v5 = plan.role == ClientPlan::Role::transient || random_.percent(50);
   client.device =
       std::make_shared<Device>(id, v5 ? mqtt::Version::v5 : mqtt::Version::v3_1_1, plan.filter, listener);
@@ -78,6 +76,17 @@ void Combined::connect(Client& client) {
   client.device->settings.zone = plan_.zone_of(client.plan, configs_[client.node].broker);
   client.visited.insert(client.node);
   client.device->connect(process);
+}
+
+/// A client that has missed a refusal sends that message again, after later ones that were accepted.
+void Combined::connected(const Client& client) {
+  if (outcome_.faults == 0) bound_latency(client, "CONNACK", client.connecting_since, latency_max);
+  ledger_.retransmit(client.device->id());
+  const std::uint64_t refused = counted().refused;
+  for (const auto& [message, refused_before] : client.refusable) {
+    if (refused != refused_before && ledger_.entries()[message].acknowledged_at < 0)
+      ledger_.waive_order(message);
+  }
 }
 
 void Combined::disconnect(Client& client) {
@@ -136,8 +145,8 @@ Ledger::Subscriptions Combined::existing_subscriptions() const {
 void Combined::publish(Client& client) {
   Publication publication = plan_.next_publication(random_);
   if (!publication.through_api && !publication.through_bridge) publication.publisher = client.device->id();
-  // A clean start moves no session, so nothing makes it wait for the messages of the last connection.
-  if (plan_.config.pauses_minority() && client.plan.role == ClientPlan::Role::clean &&
+  // [MQTT5 4.6] Order is a matter of one session. Only a healthy cluster also keeps it across clean starts.
+  if (plan_.faults != FaultKind::none && client.plan.role == ClientPlan::Role::clean &&
       !publication.publisher.empty())
     publication.publisher += fmt::format("/{}", client.connecting_since);
   const MessageId message = ledger_.add(publication);
@@ -160,6 +169,8 @@ void Combined::publish(Client& client) {
   if (verbose_)
     note(fmt::format("{}@{} publishes {} to {} at QoS {}", client.device->id(), client.node, message, topic,
                      static_cast<int>(publication.qos)));
+  if (client.device->version() == mqtt::Version::v5)
+    client.refusable.emplace_back(message, counted().refused);
   client.device->publish(message, topic, publication.qos, publication.retain, publication.expiry_s);
 }
 
@@ -194,10 +205,6 @@ void Combined::bound_latency(const Client& client, std::string_view what, Micros
 void Combined::acknowledged(const Client& client, MessageId message) {
   if (verbose_) note(fmt::format("{} is acknowledged", message));
   ledger_.acknowledge(message, scheduler.now_us());
-  // A node that paused without acknowledging it may have buffered later ones, which overtake the retry.
-  if (plan_.config.pauses_minority() &&
-      ledger_.entries()[message].published_at + 3_s < client.connecting_since)
-    ledger_.waive_order(message);
   if (acknowledgement_max_ != 0)
     bound_latency(client, "an acknowledgement", ledger_.entries()[message].published_at,
                   acknowledgement_max_);
@@ -205,17 +212,18 @@ void Combined::acknowledged(const Client& client, MessageId message) {
 
 void Combined::check_order(const Client& client, MessageId message) {
   const Publication& publication = ledger_.entries()[message].publication;
-  if (publication.publisher.empty() || publication.delay_s != 0) return;
-  // An expired or evicted message can come back, as a duplicate or from the disk.
-  if (publication.expiry_s != mqtt::no_message_expiry) return;
+  if (!publication.is_ordered()) return;
   if (client.plan.role != ClientPlan::Role::persistent || client.plan.small_queue) return;
   // After an outage, the buffers of different nodes are merged by the time of acceptance.
   if (plan_.clocks && outcome_.faults != 0) return;
   MessageId& newest =
       newest_[{client.subscription, publication.publisher, publication.topic, publication.qos}];
   const bool acknowledged = ledger_.entries()[message].acknowledged_at >= 0;
-  if (message < newest && message >= client.ordered_from && acknowledged && exact_)
-    violated(fmt::format("{} receives {} after {}", client.device->id(), message, newest));
+  if (message < newest && message >= client.ordered_from && acknowledged && exact_) {
+    if (outcome_.faults == 0 || !ledger_.owe_retransmissions(message, client.subscription))
+      return violated(fmt::format("{} receives {} after {}", client.device->id(), message, newest));
+    newest = message;
+  }
   newest = std::max(newest, message);
 }
 
