@@ -4,10 +4,18 @@
 usage: check_rest_doc.py REST_REFERENCE_PROGRAM [--update]
 """
 
+import re
 import subprocess
 import sys
 
 from sources import ROOT
+
+
+def escape_bars(line: str) -> str:
+    """In a table row, a bar begins another column even inside a code span."""
+    if not line.startswith("|"):
+        return line
+    return re.sub(r"`[^`]*`", lambda code: re.sub(r"(?<!\\)\|", r"\\|", code[0]), line)
 
 
 def main(page="docs/reference/rest-api.md", layout=str):
@@ -15,7 +23,7 @@ def main(page="docs/reference/rest-api.md", layout=str):
         print(__doc__.strip())
         return 2
     reference = subprocess.run([sys.argv[1]], capture_output=True, text=True, check=True).stdout.rstrip("\n") + "\n"
-    reference = layout(reference)
+    reference = "".join(map(escape_bars, layout(reference).splitlines(keepends=True)))
     path = ROOT / page
     first = reference.partition("\n")[0] + "\n"
     expected = path.read_text().partition(first)[0] + reference
