@@ -263,7 +263,8 @@ void IncomingMoves::handle(const SessionAdopted& m, Now now) {
 void IncomingMoves::session_returned(const std::string& client_id, Now now) {
   const auto it = claims_.find(client_id);
   if (it == claims_.end()) return;
-  it->second.returning = false;
+  // It may have been leaving for a merge into a newer session, which is the one that the client knows.
+  if (std::exchange(it->second.returning, false) && it->second.wanted()) locate(client_id, it->second);
   if (!it->second.pending()) complete(it, now);
 }
 

@@ -152,6 +152,17 @@ TEST_F(SessionMovesTest, ARefusedSessionIsAnnouncedAgainEvenIfNoNewerOneIsKnown)
   EXPECT_EQ(taken(), Log{"row 40 void 0"});
 }
 
+TEST_F(SessionMovesTest, AClientThatInterruptsAMergeStillGetsItsNewerSession) {
+  moves.restore("x", {{40, 1}, 0});
+  told_row(b, 50);
+  moves.message("b@h", wire::encode(wire::TakeOver{.request = 1, .stamp = {50, 2}, .client_id = "x"}), now);
+  SessionClaim claim{WorkerIndex(0), ++token, "x", false};
+  moves.handle(claim, now);
+  SessionExported exported{"x", "snapshot"};
+  moves.handle(exported, now);
+  EXPECT_EQ(taken().back(), "b@h: take over");
+}
+
 TEST_F(SessionMovesTest, ANodeThatHasSentItsSnapshotIsNotAskedAgain) {
   told_row(c, 40);
   told_row(b, 50);
