@@ -5,7 +5,7 @@
 namespace meshmq::broker {
 namespace {
 
-class TapsTest : public testing::Test {
+class TapsTest : public ::testing::Test {
  protected:
   void publish(const std::string& topic, const std::string& payload = "x") {
     taps.add(mqtt::Message::make({.topic = topic, .payload = payload}));
