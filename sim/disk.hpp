@@ -4,22 +4,29 @@
 
 #include <deque>
 #include <functional>
-#include <map>
+#include <memory>
 #include <string>
 #include <utility>
 
 #include "base/random.hpp"
 #include "node/contract/store.hpp"
+#include "segments/memory_disk.hpp"
 #include "sim/scheduler.hpp"
+
+namespace meshmq::segments {
+class SegmentStore;
+}
 
 namespace meshmq::sim {
 
+/// Journals and replicas are stored twice: in segments, which serve the reads, and row by row, to check them.
 class Disk {
  public:
-  using Rows = std::map<std::pair<node::StoreArea, std::string>, std::string>;
+  using Rows = segments::MemoryDisk::Rows;
   using Done = std::function<void(node::StoreOutcome)>;
 
-  Disk(Scheduler& scheduler, Random& random) : scheduler_(scheduler), random_(random) {}
+  Disk(Scheduler& scheduler, Random& random);
+  ~Disk();
 
   /// `done` comes later, in order, unless the process has died by then.
   void write(node::StoreBatch batch, Done done);
@@ -32,9 +39,9 @@ class Disk {
   void hang_next_read(Micros time) { read_hang_ = time; }
   /// The process is gone: of what it had handed over, the first few batches are written, or all, or none.
   void crash();
-  const Rows& rows() const { return rows_; }
-  /// A copy is put in its place; no process uses it.
-  void restore(const Rows& rows) { rows_ = rows; }
+  const Rows& rows() const { return model_.rows; }
+  /// A copy is put in its place; it has no segments, like that of an earlier version.
+  void restore(const Rows& rows);
   /// A write takes so long, on the average.
   void set_delay(Micros delay) { delay_ = delay; }
   /// Writes fail.
@@ -46,11 +53,15 @@ class Disk {
     Done done;
   };
   void finish_first(std::uint64_t process);
+  void load_segments();
+  node::StorePage read_checked(node::StoreQuery query);
   void apply(const node::StoreBatch& batch);
 
   Scheduler& scheduler_;
   Random& random_;
-  Rows rows_;
+  segments::MemoryDisk model_;
+  segments::MemoryDisk packed_;
+  std::unique_ptr<segments::SegmentStore> segments_;
   std::deque<Pending> pending_;
   std::uint64_t processes_ = 0;  ///< that have died
   Micros delay_ = 1_ms;

@@ -72,6 +72,10 @@ void CommitThread::run() {
     synced_at = now;
   }
   sync_now();
+  // A rolling downgrade then needs no extra step: a node that has handed its sessions over has little left.
+  constexpr std::uint64_t downgrade_bytes_max = 16 * 1024 * 1024;
+  if (const auto converted = database_->downgrade(downgrade_bytes_max); !converted)
+    log_.info("The session store keeps its format: {}", converted.error().message);
   database_.reset();
 }
 

@@ -14,6 +14,7 @@
 
 #include "base/bytes.hpp"
 #include "node/tables/quarantine_notes.hpp"
+#include "segments/segment_store.hpp"
 #include "store/rocks.hpp"
 
 namespace meshmq::store {
@@ -43,11 +44,15 @@ void restrict_permissions(const std::string& path) {
   if (directory) std::filesystem::permissions(path, std::filesystem::perms(0750), error);
 }
 
-tl::unexpected<Error> too_new(const std::string& path, const std::string& what) {
+int newest_format(Contents contents) {
+  return contents == Contents::journal ? segments::format : format;
+}
+
+tl::unexpected<Error> too_new(const std::string& path, const std::string& what, Contents contents) {
   return fail(Errc::unsupported,
               fmt::format("the store {} was written by a later version ({}; this version supports format "
                           "{}): run that version, or use another node.data_dir",
-                          path, what, format));
+                          path, what, newest_format(contents)));
 }
 
 /// The write-ahead log may be torn in any way after the last confirmed change; the sequence number shows
@@ -93,6 +98,21 @@ node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) 
   return page;
 }
 
+/// Startup waits for this loop, so another thread reads ahead if one is available.
+Result<void> visit_pages(const Database& database, node::StoreQuery range, const Database::Visit& visit) {
+  for (auto page = database.read(range);;) {
+    if (!page) return tl::unexpected<Error>(page.error());
+    std::future<Result<node::StorePage>> next;
+    if (page->more) {
+      range.from = page->next_key();
+      next = std::async(std::launch::async | std::launch::deferred, [&] { return database.read(range); });
+    }
+    for (const node::StoreChange& row : page->rows) visit(row.key, *row.value);
+    if (!next.valid()) return {};
+    page = next.get();
+  }
+}
+
 /// Journal rows must be written atomically, such as a message and its deduplication id.
 bool must_be_atomic(const node::StoreChange& change) {
   return change.area != node::StoreArea::rows && change.area != node::StoreArea::sessions;
@@ -114,7 +134,8 @@ Database::Database(std::unique_ptr<Rocks> rocks)
     : path_(rocks->path), rocks_(std::move(rocks)), reclaimer_(std::in_place, *rocks_) {}
 Database::~Database() = default;
 
-Result<std::unique_ptr<Database>> Database::open(const std::string& path, const std::string& node) {
+Result<std::unique_ptr<Database>> Database::open(const std::string& path, const std::string& node,
+                                                 Contents contents) {
   Confirmed::repair_torn_current(path);
   if (lacks_current_file(path))
     return fail(Errc::malformed, "the store " + path + " is damaged: CURRENT is missing");
@@ -124,7 +145,7 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, const 
     const auto known = families();
     for (const std::string& name : names) {
       if (std::none_of(known.begin(), known.end(), [&](const auto& family) { return family.name == name; }))
-        return too_new(path, "it contains " + name);
+        return too_new(path, "it contains " + name, contents);
     }
   }
   restrict_permissions(path);
@@ -142,6 +163,7 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, const 
                     path, confirmed->change - found));
   }
   std::unique_ptr<Database> result(new Database(std::move(*rocks)));
+  result->contents_ = contents;
   if (auto checked = result->check(node); !checked) return tl::unexpected<Error>(std::move(checked.error()));
   result->confirmed_.begin(path, result->rocks_->db->GetLatestSequenceNumber());
   return result;
@@ -154,12 +176,12 @@ Result<void> Database::check(const std::string& node) {
     const node::StoreBatch batch{{node::about_store, format_key, std::to_string(format)},
                                  {node::about_store, node_key, node}};
     owner_ = node;
-    return write({&batch, 1}, Sync::yes);
+    return write_raw({&batch, 1}, Sync::yes);
   }
   if (!status.ok()) return failure(status, path_);
   int number = 0;
   std::from_chars(found.data(), found.data() + found.size(), number);
-  if (number > format) return too_new(path_, "format " + found);
+  if (number > newest_format(contents_)) return too_new(path_, "format " + found, contents_);
   const auto got = rocks_->db->Get({}, node_key, &owner_);
   return got.ok() ? Result<void>() : failure(got, path_);
 }
@@ -172,6 +194,10 @@ Result<void> Database::set_owner(const std::string& node) {
 }
 
 Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::string_view after) const {
+  if (contents_ == Contents::journal) {
+    const std::string from = after.empty() ? std::string() : std::string(after) + '\0';
+    return visit_pages(*this, {area, from, std::string(sizeof(std::uint64_t) + 1, '\xFF')}, visit);
+  }
   if (!rocks_) return fail(Errc::io, "disk writes are failing");
   rocksdb::ReadOptions options;
   options.fill_cache = false;
@@ -194,7 +220,21 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
   return it->status().ok() ? Result<void>() : failure(it->status(), path_);
 }
 
+Result<segments::SegmentStore*> Database::journal() const {
+  if (segments_) return segments_.get();
+  auto loaded =
+      segments::SegmentStore::load([this](const node::StoreQuery& query) { return read_raw(query); });
+  if (!loaded) return tl::unexpected<Error>(std::move(loaded.error()));
+  segments_ = std::move(*loaded);
+  return segments_.get();
+}
+
 Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
+  if (contents_ == Contents::tables) return read_raw(query);
+  return journal().and_then([&](segments::SegmentStore* rows) { return rows->read(query); });
+}
+
+Result<node::StorePage> Database::read_raw(const node::StoreQuery& query) const {
   if (!rocks_) return fail(Errc::io, "disk writes are failing");
   rocksdb::ReadOptions options;
   const std::string end = query.keys.empty() ? query.to : std::ranges::max(query.keys) + '\0';
@@ -210,6 +250,7 @@ Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
 /// Used instead of RocksDB's Resume(), which may keep the failed write-ahead log: the next write to it would
 /// abort the process.
 Result<void> Database::reopen() {
+  segments_.reset();
   reclaimer_.reset();
   rocks_.reset();
   rocksdb::DBOptions options = database_options();
@@ -229,6 +270,39 @@ void Database::start_compactions() {
 
 Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync sync) {
   if (auto usable = write_failed_ ? reopen() : Result<void>(); !usable) return usable;
+  if (contents_ == Contents::tables) return write_raw(batches, sync);
+  const auto rows = journal();
+  if (!rows) return tl::unexpected<Error>(rows.error());
+  for (const node::StoreBatch& batch : batches) {
+    const node::StoreBatch packed = (*rows)->pack(batch);
+    if (auto written = write_raw({&packed, 1}, &batch == &batches.back() ? sync : Sync::no); !written)
+      return written;
+  }
+  return {};
+}
+
+Result<void> Database::downgrade(std::uint64_t bytes_max) {
+  if (contents_ == Contents::tables) return {};
+  if (write_failed_) return fail(Errc::io, "disk writes are failing");
+  const auto rows = journal();
+  if (!rows) return tl::unexpected<Error>(rows.error());
+  if ((*rows)->packed_bytes() > bytes_max) return {};
+  for (;;) {
+    const auto step = (*rows)->unpack();
+    if (!step) return tl::unexpected<Error>(step.error());
+    if (step->empty()) return {};
+    if (auto written = write_raw({&*step, 1}, Sync::yes); !written) return written;
+  }
+}
+
+Result<void> Database::restore_headers() {
+  if (contents_ == Contents::tables) return {};
+  const auto headers = journal().and_then([](segments::SegmentStore* rows) { return rows->lost_headers(); });
+  segments_.reset();
+  return headers ? write_raw({&*headers, 1}, Sync::yes) : tl::unexpected<Error>(headers.error());
+}
+
+Result<void> Database::write_raw(std::span<const node::StoreBatch> batches, Sync sync) {
   start_compactions();
   reclaimer_->note(batches);
   rocksdb::WriteBatch pending;
@@ -238,6 +312,7 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
     rocksdb::Status status = rocks_->db->Write(options, &pending);
     pending.Clear();
     write_failed_ = !status.ok();
+    if (write_failed_) segments_.reset();
     return status;
   };
   for (const node::StoreBatch& batch : batches) {

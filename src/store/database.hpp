@@ -14,6 +14,10 @@
 #include "store/confirmed.hpp"
 #include "store/reclaimer.hpp"
 
+namespace meshmq::segments {
+class SegmentStore;
+}
+
 namespace meshmq::store {
 
 struct Rocks;
@@ -22,13 +26,17 @@ struct Rocks;
 /// the machine.
 enum class Sync : std::uint8_t { no, yes };
 
+/// The rows of a journal pass through a segments::SegmentStore.
+enum class Contents : std::uint8_t { tables, journal };
+
 /// RocksDB in a directory of its own, with one column family for each area. Owned by one thread at a time.
 /// Limits: 32 MB of memory for what is not in files yet, 8 MB of cache.
 class Database {
  public:
   /// Opens the database, or creates it. Errc::malformed: it is damaged (repair() salvages the rest);
   /// Errc::unsupported: a later version wrote it; Errc::io: a disk error. The error is worded for operators.
-  static Result<std::unique_ptr<Database>> open(const std::string& path, const std::string& node);
+  static Result<std::unique_ptr<Database>> open(const std::string& path, const std::string& node,
+                                                Contents contents = Contents::tables);
 
   ~Database();
 
@@ -53,15 +61,27 @@ class Database {
   void reclaim(Reclaimer::Clock::time_point now);
   bool wants_reclaim() const { return reclaimer_ && reclaimer_->pending(); }
 
+  /// Converts a journal to the format of version 0.2, unless that means rewriting more than `bytes_max`. It
+  /// can be interrupted at any time.
+  Result<void> downgrade(std::uint64_t bytes_max = UINT64_MAX);
+  /// After a repair: makes the segments of a journal readable whose headers it has lost.
+  Result<void> restore_headers();
+
  private:
   explicit Database(std::unique_ptr<Rocks> rocks);
   Result<void> check(const std::string& node);
   Result<void> reopen();
+  /// Loads the catalog of a journal if necessary.
+  Result<segments::SegmentStore*> journal() const;
+  Result<node::StorePage> read_raw(const node::StoreQuery& query) const;
+  Result<void> write_raw(std::span<const node::StoreBatch> batches, Sync sync);
   void confirm();
 
   std::string path_;
   std::unique_ptr<Rocks> rocks_;        ///< null while reopening fails
   std::optional<Reclaimer> reclaimer_;  ///< of rocks_
+  Contents contents_ = Contents::tables;
+  mutable std::unique_ptr<segments::SegmentStore> segments_;  ///< null until needed, and after a failed write
   std::string owner_;
   Confirmed confirmed_;
   bool write_failed_ = false;  ///< the database must be reopened before the next write

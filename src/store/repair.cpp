@@ -191,15 +191,20 @@ Result<void> collect(const fs::path& from, const fs::path& work, RowMerger& to) 
   return {};
 }
 
-Result<Repaired> count(const std::string& path, const std::string& node, const std::string& damage) {
-  const auto database = Database::open(path, node);
+Result<Repaired> count(const std::string& path, const std::string& node, const std::string& damage,
+                       Contents contents) {
+  const auto database = Database::open(path, node, contents);
   if (!database) return tl::unexpected<Error>(database.error());
+  if (auto restored = (*database)->restore_headers(); !restored)
+    return tl::unexpected<Error>(restored.error());
+  const bool journal = contents == Contents::journal;
   Repaired result;
   const auto counted = [&](StoreArea area, std::size_t& number) {
     return (*database)->for_each(area, [&](std::string_view, std::string_view) { ++number; });
   };
-  if (auto read = counted(StoreArea::rows, result.rows); !read) return tl::unexpected<Error>(read.error());
-  if (auto read = counted(StoreArea::sessions, result.sessions); !read)
+  if (auto read = counted(journal ? StoreArea::replicas : StoreArea::rows, result.rows); !read)
+    return tl::unexpected<Error>(read.error());
+  if (auto read = counted(journal ? StoreArea::journal : StoreArea::sessions, result.sessions); !read)
     return tl::unexpected<Error>(read.error());
   const node::StoreBatch note{{node::about_store, node::damage_note, damage}};
   if (auto written = (*database)->write({&note, 1}, Sync::yes); !written)
@@ -262,7 +267,7 @@ Result<Repaired> repair(const std::string& path, const std::string& node, const 
     fs::remove_all(work, error);
     if (!collected) return tl::unexpected<Error>(collected.error());
   }
-  auto result = count(fresh, node, damage);
+  auto result = count(fresh, node, damage, stamped == Stamped::yes ? Contents::tables : Contents::journal);
   if (!result) return result;
   result->kept = dated_name(path + ".damaged");
   fs::rename(before, result->kept, error);

@@ -2,6 +2,7 @@
 // A node's disk as the pure core sees it: ordered writes that are confirmed later.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -55,6 +56,14 @@ struct StoreQuery {
   std::vector<std::string> keys{};
   std::size_t bytes_max = 1024 * 1024;
   std::size_t rows_max = SIZE_MAX;
+
+  // A disk may use these to save work on a range.
+  /// The values may be empty.
+  bool keys_only = false;
+  /// The messages will soon be written under other keys, and may share their storage with those.
+  bool for_copy = false;
+  /// Session numbers, ascending. Messages that are for none of them may be left out.
+  std::shared_ptr<const std::vector<std::uint64_t>> receivers{};
 };
 
 struct StorePage {

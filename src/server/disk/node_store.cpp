@@ -29,6 +29,16 @@ store::CommitOptions commit_options(const config::Config& config) {
   return {.sync = policy, .sync_interval = store.sync_interval, .reserve = config.data_dir + "/reserve"};
 }
 
+/// Opening a store rewrites files, which the node could not read if they belonged to another user.
+Result<void> check_offline_access(const std::string& path, std::string_view command) {
+  if (!std::filesystem::exists(path + "/CURRENT")) return fail(Errc::not_found, "no store at " + path);
+  if (struct stat status{}; ::stat(path.c_str(), &status) == 0 && status.st_uid != ::geteuid()) {
+    return fail(Errc::io, fmt::format("{} belongs to user ID {}: run `meshmq {}` as that user", path,
+                                      status.st_uid, command));
+  }
+  return {};
+}
+
 }  // namespace
 
 bool NodeStore::exists(const config::Config& config) {
@@ -83,18 +93,20 @@ Result<void> NodeStore::note(const std::string& damage) {
 
 Result<std::string> NodeStore::adopt(const config::Config& config) {
   const std::string path = config.data_dir + "/store";
-  if (!std::filesystem::exists(path + "/CURRENT")) return fail(Errc::not_found, "no store at " + path);
-  // Opening the store rewrites files, which the node could not read if they belonged to another user.
-  if (struct stat status{}; ::stat(path.c_str(), &status) == 0 && status.st_uid != ::geteuid()) {
-    return fail(Errc::io, fmt::format("{} belongs to user ID {}: run `meshmq adopt` as that user", path,
-                                      status.st_uid));
-  }
+  if (auto allowed = check_offline_access(path, "adopt"); !allowed)
+    return tl::unexpected<Error>(allowed.error());
   const auto opened = store::Database::open(path, config.node.name);
   if (!opened) return tl::unexpected<Error>(opened.error());
   const node::StoreBatch batch{{node::about_store, heir_note, config.node.name}};
   if (auto written = (*opened)->write({&batch, 1}, store::Sync::yes); !written)
     return tl::unexpected<Error>(written.error());
   return (*opened)->owner();
+}
+
+Result<void> NodeStore::downgrade(const config::Config& config) {
+  const std::string directory = config.data_dir + "/sessions";
+  if (auto allowed = check_offline_access(directory + "/store", "downgrade"); !allowed) return allowed;
+  return SessionDatabase(directory, config.node.name, Logger()).downgrade();
 }
 
 Result<void> NodeStore::repair(const std::string& damage) {

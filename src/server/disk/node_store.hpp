@@ -26,6 +26,8 @@ class NodeStore {
   /// Records that node.name is the new name of the node that owns the data, and returns the old name. The
   /// next start takes the data over.
   static Result<std::string> adopt(const config::Config& config);
+  /// Converts the session store of a stopped node to the format of version 0.2.
+  static Result<void> downgrade(const config::Config& config);
 
   /// The node whose data this one takes over; empty: they are its own.
   std::string former() const { return database_->owner() == node_ ? std::string() : database_->owner(); }

@@ -26,6 +26,8 @@ class SessionDatabase {
   Result<void> set_aside();
   /// Opens the database and loads all rows into the core; from a damaged one, those that can be read.
   Result<void> load(node::Control& control, const NoteDamage& note);
+  /// Instead of load(): see store::Database::downgrade().
+  Result<void> downgrade() const;
   void begin(store::CommitOptions options);
   /// `done` is called on the database's thread.
   void put(node::StoreBatch batch, store::CommitThread::Done done) {

@@ -437,6 +437,17 @@ int check_config(const Options& options) {
   return success;
 }
 
+int downgrade(const Options& options) {
+  return with_config(options, [](const Configured& configured) {
+    const config::Config& config = configured.loaded.config;
+    const auto data = DataDir::open(config.data_dir);
+    if (!data) return complain(data.error().message);
+    if (const auto done = NodeStore::downgrade(config); !done) return complain(done.error().message);
+    print(fmt::format("Version 0.2 can now read {}.", config.data_dir));
+    return success;
+  });
+}
+
 int adopt(const Options& options) {
   return with_config(options, [](const Configured& configured) {
     const config::Config& config = configured.loaded.config;
@@ -468,6 +479,8 @@ int run(const Options& options) {
       return pid(options);
     case Action::version:
       return version(options);
+    case Action::downgrade:
+      return downgrade(options);
     case Action::adopt:
       return adopt(options);
     case Action::check_config:

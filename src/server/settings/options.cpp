@@ -30,6 +30,7 @@ constexpr Verb verbs[] = {
     {"version", Action::version, "Print the version"},
     {"check-config", Action::check_config, "Validate the configuration without starting a node"},
     {"adopt", Action::adopt, "Assign the data directory of a renamed node to its new node.name"},
+    {"downgrade", Action::downgrade, "Convert the session store of a stopped node for version 0.2"},
 };
 
 /// The first word is neither an option nor a verb.

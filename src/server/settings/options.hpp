@@ -9,7 +9,19 @@
 
 namespace meshmq::server {
 
-enum class Action { foreground, console, start, stop, restart, ping, pid, version, check_config, adopt };
+enum class Action {
+  foreground,
+  console,
+  start,
+  stop,
+  restart,
+  ping,
+  pid,
+  version,
+  check_config,
+  adopt,
+  downgrade
+};
 
 /// A word of the command line.
 struct Verb {

@@ -1,0 +1,4 @@
+meshmq_module(
+  NAME segments
+  LAYER 4
+  DEPS base broker node)

@@ -1,0 +1,125 @@
+#include "segments/packer.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace meshmq::segments {
+
+namespace {
+
+void sort_uniquely(std::vector<std::uint64_t>& numbers) {
+  std::ranges::sort(numbers);
+  numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
+}
+
+bool is_large(std::string_view value) {
+  return weight_of(value.size()) == weight_max;
+}
+
+}  // namespace
+
+void Packer::add(const node::StoreChange& change) {
+  if (!is_packable(change.area, change.key)) return changes_.push_back(change);
+  SeriesRows& rows = catalog_.series_of(change.area, change.key).second;
+  const std::uint64_t number = number_of(change.key);
+  const std::optional<Place> old = catalog_.remove(rows, number);
+  const bool was_loose = old && old->segment == 0;
+  if (change.value) return new_rows_[&rows].push_back({number, *change.value, was_loose});
+  if (was_loose) changes_.push_back(change);
+}
+
+node::StoreBatch Packer::finish() {
+  for (auto& [series, known] : catalog_.series()) {
+    const auto rows = new_rows_.find(&known);
+    if (rows == new_rows_.end()) continue;
+    if (series.has_messages()) {
+      group_by_receiver(rows->second);
+      fetch_originals(rows->second);
+    }
+    write(series, known, rows->second);
+  }
+  catalog_.settle(changes_);
+  return std::move(changes_);
+}
+
+/// A session reads and deletes its messages together. Only neighbors are regrouped, since scans go by number.
+void Packer::group_by_receiver(std::span<NewRow> rows) {
+  constexpr std::size_t neighbors = 512;
+  std::vector<std::uint64_t> first;
+  for (NewRow& row : rows) {
+    first.clear();
+    list_receivers(row.value, first, 1);
+    if (!first.empty()) row.receiver = first.front();
+  }
+  while (!rows.empty()) {
+    const auto group = rows.first(std::min(neighbors, rows.size()));
+    std::ranges::stable_sort(group, {}, &NewRow::receiver);
+    rows = rows.subspan(group.size());
+  }
+}
+
+void Packer::write(const Series& series, SeriesRows& known, std::span<NewRow> rows) {
+  // A large row gets a segment of its own, so that no small one keeps it on disk.
+  std::ranges::stable_partition(rows, [](const NewRow& row) { return is_large(row.value); });
+  const bool few = rows.size() < limits_.rows_min;
+  while (!rows.empty() && !catalog_.is_full()) {
+    const bool large = is_large(rows.front().value);
+    if (few && !large) break;
+    const std::size_t count_max = large ? 1 : std::min(slots_max, rows.size());
+    std::size_t count = 0;
+    for (std::size_t bytes = 0; count < count_max && bytes < limits_.segment_bytes; ++count)
+      bytes += rows[count].value.size();
+    write_segment(series, rows.first(count));
+    rows = rows.subspan(count);
+  }
+  for (const NewRow& row : rows) {
+    Catalog::add_loose(known, row.number, row.value.size());
+    changes_.push_back({series.area, series.key(row.number), std::string(row.value)});
+  }
+}
+
+void Packer::write_segment(const Series& series, std::span<const NewRow> rows) {
+  const bool messages = series.has_messages();
+  Header header{series};
+  header.rows.reserve(rows.size());
+  std::vector<Slot> slots;
+  slots.reserve(rows.size());
+  std::vector<std::uint64_t> receivers;
+  for (const NewRow& row : rows) {
+    header.rows.push_back({row.number, weight_of(row.value.size())});
+    header.bytes += row.value.size();
+    slots.push_back(messages && !originals_.empty() ? slot_for(row.value) : Slot{row.value});
+    if (slots.back().lender.segment != 0) header.lenders.push_back(slots.back().lender.segment);
+    // Only a promotion looks for the messages of certain sessions.
+    if (messages && series.area == node::StoreArea::replicas) list_receivers(row.value, receivers);
+    if (row.was_loose) changes_.push_back({series.area, series.key(row.number)});
+  }
+  sort_uniquely(header.lenders);
+  sort_uniquely(receivers);
+  const SegmentId id = catalog_.next_id();
+  catalog_.add(id, header);
+  changes_.push_back(
+      {node::StoreArea::journal, header_key(series.area, id), encode_header(header, receivers)});
+  changes_.push_back({body_area, body_key(id), encode_body(header, slots)});
+}
+
+// ---------------------------------------------------------------- messages that are on this disk already
+
+void Packer::fetch_originals(std::span<const NewRow> rows) {
+  if (originals_.empty()) return;
+  std::vector<Location> locations;
+  locations.reserve(rows.size());
+  for (const NewRow& row : rows) locations.push_back(originals_.find(row.value));
+  // What cannot be read is written again.
+  if (!lenders_.fetch(disk_, locations)) lenders_ = {};
+}
+
+Slot Packer::slot_for(std::string_view message_row) const {
+  const Location location = originals_.find(message_row);
+  const Slot* original = lenders_.slot(location);
+  const std::string_view same = invariant_part(message_row);
+  if (original == nullptr || same.empty() || !original->own.ends_with(same)) return {message_row};
+  return {message_row.substr(0, message_row.size() - same.size()), location, same.size()};
+}
+
+}  // namespace meshmq::segments

@@ -1,0 +1,46 @@
+#pragma once
+// Answers queries for rows, wherever they are stored.
+
+#include <deque>
+#include <memory>
+#include <vector>
+
+#include "segments/bodies.hpp"
+#include "segments/catalog.hpp"
+
+namespace meshmq::segments {
+
+/// Thread rule: one owner.
+class RowReader {
+ public:
+  RowReader(const ReadDisk& disk, Catalog& catalog, Originals& originals)
+      : disk_(disk), catalog_(catalog), originals_(originals) {}
+
+  Result<node::StorePage> read(const node::StoreQuery& query);
+
+ private:
+  /// The rows of a page, still without their values. Those under their own keys have no location.
+  struct Listing {
+    node::StorePage page;
+    std::vector<Location> locations;
+  };
+  /// The segments that have nothing for StoreQuery::receivers. It serves all pages of a scan.
+  struct Selection {
+    std::weak_ptr<const std::vector<std::uint64_t>> receivers;
+    std::vector<SegmentId> skipped{};  ///< by handle, since a handle may get another segment
+  };
+
+  Result<node::StorePage> read_keys(const node::StoreQuery& query);
+  Result<node::StorePage> read_range(node::StoreQuery query);
+  Result<node::StorePage> read_page(node::StoreQuery& query, std::span<const SegmentId> skipped);
+  Result<std::span<const SegmentId>> select(const node::StoreQuery& query);
+  Listing list(const node::StoreQuery& query, std::span<const SegmentId> skipped) const;
+  Result<void> fill(Listing& listing, bool for_copy);
+
+  const ReadDisk& disk_;
+  Catalog& catalog_;
+  Originals& originals_;
+  std::deque<Selection> selections_;
+};
+
+}  // namespace meshmq::segments

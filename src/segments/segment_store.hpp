@@ -1,0 +1,46 @@
+#pragma once
+// Stores many rows of a journal under few keys. Why: ADR 27.
+
+#include <cstdint>
+#include <memory>
+
+#include "segments/packer.hpp"
+#include "segments/row_reader.hpp"
+
+namespace meshmq::segments {
+
+/// It stands between node::JournalPort and a key-value database, whose cost is mostly per key. It does no
+/// I/O itself: each batch that it returns must be written atomically before the next call. If that fails,
+/// the object is ahead of the disk, and must be replaced. Thread rule: one owner.
+class SegmentStore {
+ public:
+  static Result<std::unique_ptr<SegmentStore>> load(ReadDisk disk, const Limits& limits = {});
+
+  /// What to write instead of `rows`, in which no key may come twice.
+  node::StoreBatch pack(const node::StoreBatch& rows);
+  Result<node::StorePage> read(const node::StoreQuery& query) { return reader_.read(query); }
+
+  /// The size of the live rows in segments, roughly.
+  std::uint64_t packed_bytes() const;
+  /// One step back to a key for each row, which earlier versions read. Empty: that is complete.
+  Result<node::StoreBatch> unpack();
+  /// After a repair: the headers that it has lost, from their bodies. This object must then be replaced.
+  Result<node::StoreBatch> lost_headers() const;
+
+ private:
+  SegmentStore(ReadDisk disk, const Limits& limits) : disk_(std::move(disk)), limits_(limits) {}
+
+  Result<node::StoreBatch> live_rows(Handle handle);
+  void take_sparse(std::size_t count, node::StoreBatch& rows);
+  void take_loose(const Series& series, SeriesRows& known, node::StoreBatch& rows);
+
+  const ReadDisk disk_;
+  const Limits limits_;
+  Catalog catalog_;
+  Originals originals_;
+  RowReader reader_{disk_, catalog_, originals_};
+  bool format_raised_ = false;
+  Handle unpacked_ = 0;  ///< the segments below are gone
+};
+
+}  // namespace meshmq::segments
