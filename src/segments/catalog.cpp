@@ -84,8 +84,7 @@ Handle Catalog::add(SegmentId id, const Header& header, std::uint64_t live) {
     const auto [row, weight] = header.rows[slot];
     segment.weight += weight;
     if ((live >> slot & 1) == 0) continue;
-    remove(rows, row);
-    rows.index.insert(row, {handle, static_cast<std::uint8_t>(slot), weight});
+    vacate(rows.index.put(row, {handle, static_cast<std::uint8_t>(slot), weight}));
     segment.live |= std::uint64_t{1} << slot;
     segment.live_weight += weight;
   }
@@ -96,12 +95,19 @@ Handle Catalog::add(SegmentId id, const Header& header, std::uint64_t live) {
 }
 
 void Catalog::add_loose(SeriesRows& rows, std::uint64_t row, std::size_t bytes) {
-  rows.index.insert(row, {.weight = weight_of(bytes)});
+  rows.index.put(row, {.weight = weight_of(bytes)});
   rows.loose.push_back(row);
 }
 
 std::optional<Place> Catalog::remove(SeriesRows& rows, std::uint64_t row) {
-  const std::optional<Place> place = rows.index.take(row);
+  return vacate(rows.index.take(row));
+}
+
+std::optional<Place> Catalog::replace(SeriesRows& rows, std::uint64_t row) {
+  return vacate(rows.index.put(row, Place::pending()));
+}
+
+std::optional<Place> Catalog::vacate(std::optional<Place> place) {
   if (!place || place->segment == 0) return place;
   Segment& segment = segments_[place->segment];
   segment.live &= ~(std::uint64_t{1} << place->slot);

@@ -54,6 +54,8 @@ class Catalog {
   static void add_loose(SeriesRows& rows, std::uint64_t row, std::size_t bytes);
   /// Returns where the row was.
   std::optional<Place> remove(SeriesRows& rows, std::uint64_t row);
+  /// The same for a row that is about to be added again.
+  std::optional<Place> replace(SeriesRows& rows, std::uint64_t row);
   /// Appends what records the removals: masks, and the deletion of segments that have no live row.
   void settle(node::StoreBatch& changes);
 
@@ -66,6 +68,7 @@ class Catalog {
 
   Result<void> load_headers(const ReadDisk& disk, node::StoreArea area);
   Result<void> load_loose(const ReadDisk& disk, node::StoreQuery range);
+  std::optional<Place> vacate(std::optional<Place> place);
   void note_change(Handle handle);
   void note_if_sparse(Handle handle);
   void erase(Handle handle, node::StoreBatch& changes);

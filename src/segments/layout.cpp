@@ -179,14 +179,20 @@ std::string_view header_in_body(std::string_view body) {
 
 // ---------------------------------------------------------------- message rows
 
-void list_receivers(std::string_view message_row, std::vector<std::uint64_t>& sessions, std::size_t limit) {
+void list_receivers(std::string_view message_row, std::vector<std::uint64_t>& sessions) {
   ByteReader row(message_row);
   (void)row.u8();
-  for (ByteReader r(row.bytes32()); !r.at_end() && limit > 0; --limit) {
+  for (ByteReader r(row.bytes32()); !r.at_end();) {
     broker::JournalReceiver receiver;
     if (!read_receiver(r, receiver)) return;
     sessions.push_back(receiver.session);
   }
+}
+
+std::uint64_t first_receiver(std::string_view message_row) {
+  ByteReader row(message_row);
+  (void)row.u8();
+  return ByteReader(row.bytes32()).varint();
 }
 
 std::string_view invariant_part(std::string_view message_row) {

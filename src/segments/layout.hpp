@@ -87,9 +87,9 @@ std::string mask_key(node::StoreArea of, SegmentId id);
 bool is_mask_key(std::string_view key);
 node::StoreQuery header_range(node::StoreArea of);
 
-/// Appends the sessions that the value of a message row names, at most `limit` of them.
-void list_receivers(std::string_view message_row, std::vector<std::uint64_t>& sessions,
-                    std::size_t limit = SIZE_MAX);
+/// Appends the sessions that the value of a message row names.
+void list_receivers(std::string_view message_row, std::vector<std::uint64_t>& sessions);
+std::uint64_t first_receiver(std::string_view message_row);
 /// The end of such a value, which stays the same when the message gets other receivers and another clock.
 std::string_view invariant_part(std::string_view message_row);
 

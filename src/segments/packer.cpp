@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
+
 namespace meshmq::segments {
 
 namespace {
@@ -22,7 +24,9 @@ void Packer::add(const node::StoreChange& change) {
   if (!is_packable(change.area, change.key)) return changes_.push_back(change);
   SeriesRows& rows = catalog_.series_of(change.area, change.key).second;
   const std::uint64_t number = number_of(change.key);
-  const std::optional<Place> old = catalog_.remove(rows, number);
+  const std::optional<Place> old =
+      change.value ? catalog_.replace(rows, number) : catalog_.remove(rows, number);
+  MESHMQ_ASSERT(!old || !old->is_pending(), "a batch changes a row once");
   const bool was_loose = old && old->segment == 0;
   if (change.value) return new_rows_[&rows].push_back({number, *change.value, was_loose});
   if (was_loose) changes_.push_back(change);
@@ -45,12 +49,7 @@ node::StoreBatch Packer::finish() {
 /// A session reads and deletes its messages together. Only neighbors are regrouped, since scans go by number.
 void Packer::group_by_receiver(std::span<NewRow> rows) {
   constexpr std::size_t neighbors = 512;
-  std::vector<std::uint64_t> first;
-  for (NewRow& row : rows) {
-    first.clear();
-    list_receivers(row.value, first, 1);
-    if (!first.empty()) row.receiver = first.front();
-  }
+  for (NewRow& row : rows) row.receiver = first_receiver(row.value);
   while (!rows.empty()) {
     const auto group = rows.first(std::min(neighbors, rows.size()));
     std::ranges::stable_sort(group, {}, &NewRow::receiver);

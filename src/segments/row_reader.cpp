@@ -33,51 +33,62 @@ StorePage merge_pages(StorePage packed, StorePage loose) {
   return page;
 }
 
-}  // namespace
-
-Result<StorePage> RowReader::read(const StoreQuery& query) {
-  std::erase_if(selections_, [](const Selection& selection) { return selection.receivers.expired(); });
-  return query.keys.empty() ? read_range(query) : read_keys(query);
-}
-
-Result<void> RowReader::fill(Listing& listing, bool for_copy) {
+/// Reads the value of each row from its location.
+Result<void> fill(const ReadDisk& disk, std::span<const Location> locations, node::StoreBatch& rows,
+                  Originals* originals) {
   // Each of these rows may be in another segment.
   constexpr std::size_t portion_rows = 1024;
-  for (std::size_t first = 0; first < listing.locations.size(); first += portion_rows) {
-    const auto portion =
-        std::span(listing.locations).subspan(first, std::min(portion_rows, listing.locations.size() - first));
+  for (std::size_t first = 0; first < locations.size(); first += portion_rows) {
+    const auto portion = locations.subspan(first, std::min(portion_rows, locations.size() - first));
     Bodies bodies;
-    if (auto fetched = bodies.fetch(disk_, portion); !fetched) return fetched;
+    if (auto fetched = bodies.fetch(disk, portion); !fetched) return fetched;
     for (std::size_t i = 0; i < portion.size(); ++i) {
-      const auto& value = listing.page.rows[first + i].value = bodies.value(portion[i]);
-      if (!for_copy || !value) continue;
+      const auto& value = rows[first + i].value = bodies.value(portion[i]);
+      if (originals == nullptr || !value) continue;
       const Location lender = bodies.slot(portion[i])->lender;
-      originals_.note(*value, lender.segment != 0 ? lender : portion[i]);
+      originals->note(*value, lender.segment != 0 ? lender : portion[i]);
     }
   }
   return {};
 }
 
-Result<StorePage> RowReader::read_keys(const StoreQuery& query) {
-  Listing listing;
-  listing.page.rows.reserve(query.keys.size());
-  StoreQuery loose{query.area};
+}  // namespace
+
+Result<StorePage> RowReader::read(const StoreQuery& query) {
+  std::erase_if(selections_, [](const Selection& selection) { return selection.receivers.expired(); });
+  return query.keys.empty() ? read_range(query) : read_located(disk_, query, locate(query));
+}
+
+std::vector<Location> RowReader::locate(const StoreQuery& query) {
+  std::vector<Location> locations;
+  locations.reserve(query.keys.size());
   for (const std::string& key : query.keys) {
     Place place;
     if (is_packable(query.area, key))
       place = catalog_.series_of(query.area, key).second.index.find(number_of(key)).value_or(Place());
-    listing.page.rows.push_back({query.area, key});
-    listing.locations.push_back({catalog_.segments()[place.segment].id, place.slot});
-    if (place.segment == 0) loose.keys.push_back(key);
+    locations.push_back({catalog_.segments()[place.segment].id, place.slot});
   }
-  if (auto filled = fill(listing, false); !filled) return tl::unexpected<Error>(filled.error());
-  auto rest = loose.keys.empty() ? StorePage() : disk_(loose);
+  return locations;
+}
+
+Result<StorePage> read_located(const ReadDisk& disk, const StoreQuery& query,
+                               std::span<const Location> locations) {
+  StorePage page;
+  page.rows.reserve(locations.size());
+  StoreQuery loose{query.area};
+  for (std::size_t i = 0; i < locations.size(); ++i) {
+    page.rows.push_back({query.area, query.keys[i]});
+    if (locations[i].segment == 0) loose.keys.push_back(query.keys[i]);
+  }
+  if (auto filled = fill(disk, locations, page.rows, nullptr); !filled)
+    return tl::unexpected<Error>(filled.error());
+  auto rest = loose.keys.empty() ? StorePage() : disk(loose);
   if (!rest) return rest;
   auto next = rest->rows.begin();
   for (std::size_t i = 0; next != rest->rows.end(); ++i) {
-    if (listing.locations[i].segment == 0) listing.page.rows[i] = std::move(*next++);
+    if (locations[i].segment == 0) page.rows[i] = std::move(*next++);
   }
-  return std::move(listing.page);
+  return page;
 }
 
 // ---------------------------------------------------------------- ranges
@@ -111,7 +122,7 @@ RowReader::Listing RowReader::list(const StoreQuery& query, std::span<const Segm
       const Segment& segment = catalog_.segments()[place.segment];
       if (place.segment < skipped.size() && place.segment != 0 && skipped[place.segment] == segment.id)
         return true;
-      listing.page.more = bytes >= query.bytes_max;
+      listing.page.more = bytes >= query.bytes_max || listing.locations.size() >= query.rows_max;
       if (listing.page.more) return false;
       listing.page.rows.push_back({query.area, series.key(row)});
       listing.locations.push_back({segment.id, place.slot});
@@ -136,7 +147,9 @@ Result<StorePage> RowReader::read_page(StoreQuery& query, std::span<const Segmen
     if (loose->more && loose->rows.back().key < rows[i].key) listing.locations[i] = {};
     if (query.keys_only && listing.locations[i].segment != 0) rows[i].value.emplace();
   }
-  if (auto filled = query.keys_only ? Result<void>() : fill(listing, query.for_copy); !filled)
+  Originals* originals = query.for_copy ? &originals_ : nullptr;
+  if (auto filled = query.keys_only ? Result<void>() : fill(disk_, listing.locations, rows, originals);
+      !filled)
     return tl::unexpected<Error>(filled.error());
   std::erase_if(rows, [](const StoreChange& row) { return !row.value; });
   return merge_pages(std::move(listing.page), std::move(*loose));

@@ -10,6 +10,10 @@
 
 namespace meshmq::segments {
 
+/// Completes RowReader::locate(), on any thread. `disk` must show the database as it was at that time.
+Result<node::StorePage> read_located(const ReadDisk& disk, const node::StoreQuery& query,
+                                     std::span<const Location> locations);
+
 /// Thread rule: one owner.
 class RowReader {
  public:
@@ -17,6 +21,8 @@ class RowReader {
       : disk_(disk), catalog_(catalog), originals_(originals) {}
 
   Result<node::StorePage> read(const node::StoreQuery& query);
+  /// A location for each key; none for a row that is in no segment.
+  std::vector<Location> locate(const node::StoreQuery& query);
 
  private:
   /// The rows of a page, still without their values. Those under their own keys have no location.
@@ -30,12 +36,10 @@ class RowReader {
     std::vector<SegmentId> skipped{};  ///< by handle, since a handle may get another segment
   };
 
-  Result<node::StorePage> read_keys(const node::StoreQuery& query);
   Result<node::StorePage> read_range(node::StoreQuery query);
   Result<node::StorePage> read_page(node::StoreQuery& query, std::span<const SegmentId> skipped);
   Result<std::span<const SegmentId>> select(const node::StoreQuery& query);
   Listing list(const node::StoreQuery& query, std::span<const SegmentId> skipped) const;
-  Result<void> fill(Listing& listing, bool for_copy);
 
   const ReadDisk& disk_;
   Catalog& catalog_;

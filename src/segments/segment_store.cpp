@@ -82,7 +82,7 @@ void SegmentStore::take_loose(const Series& series, SeriesRows& known, StoreBatc
   const auto is_enough = [&] { return numbers.size() == limits_.loose_rows || large == limits_.rows_min; };
   for (; !known.loose.empty() && !is_enough(); known.loose.pop_front()) {
     const std::optional<Place> place = known.index.find(known.loose.front());
-    if (!place || place->segment != 0) continue;
+    if (!place || place->segment != 0 || place->is_pending()) continue;
     numbers.insert(known.loose.front());
     large += place->weight == weight_max ? 1 : 0;
   }

@@ -19,6 +19,8 @@ class SegmentStore {
   /// What to write instead of `rows`, in which no key may come twice.
   node::StoreBatch pack(const node::StoreBatch& rows);
   Result<node::StorePage> read(const node::StoreQuery& query) { return reader_.read(query); }
+  /// The first half of read() for a query with keys; read_located() is the second.
+  std::vector<Location> locate(const node::StoreQuery& query) { return reader_.locate(query); }
 
   /// The size of the live rows in segments, roughly.
   std::uint64_t packed_bytes() const;

@@ -1,6 +1,7 @@
 #include "store/database.hpp"
 
 #include <fmt/format.h>
+#include <rocksdb/snapshot.h>
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
@@ -98,6 +99,20 @@ node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) 
   return page;
 }
 
+Result<node::StorePage> read_page(const Rocks& rocks, const node::StoreQuery& query,
+                                  const rocksdb::Snapshot* snapshot) {
+  rocksdb::ReadOptions options;
+  const std::string end = query.keys.empty() ? query.to : std::ranges::max(query.keys) + '\0';
+  const rocksdb::Slice bound = slice(end);
+  options.fill_cache = false;
+  options.iterate_upper_bound = &bound;
+  options.snapshot = snapshot;
+  const std::unique_ptr<rocksdb::Iterator> it(rocks.db->NewIterator(options, rocks.of(query.area)));
+  node::StorePage page = query.keys.empty() ? read_range(*it, query) : read_keys(*it, query);
+  if (!it->status().ok()) return failure(it->status(), rocks.path);
+  return page;
+}
+
 /// Startup waits for this loop, so another thread reads ahead if one is available.
 Result<void> visit_pages(const Database& database, node::StoreQuery range, const Database::Visit& visit) {
   for (auto page = database.read(range);;) {
@@ -116,6 +131,16 @@ Result<void> visit_pages(const Database& database, node::StoreQuery range, const
 /// Journal rows must be written atomically, such as a message and its deduplication id.
 bool must_be_atomic(const node::StoreChange& change) {
   return change.area != node::StoreArea::rows && change.area != node::StoreArea::sessions;
+}
+
+std::size_t encoded_bytes(std::span<const node::StoreBatch> batches) {
+  constexpr std::size_t overhead = 16;
+  std::size_t bytes = overhead;
+  for (const node::StoreBatch& batch : batches) {
+    for (const node::StoreChange& change : batch)
+      bytes += overhead + change.key.size() + (change.value ? change.value->size() : 0);
+  }
+  return bytes;
 }
 
 /// RocksDB inserts sorted keys fastest. A batch that may be split across writes keeps its order.
@@ -236,20 +261,27 @@ Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
 
 Result<node::StorePage> Database::read_raw(const node::StoreQuery& query) const {
   if (!rocks_) return fail(Errc::io, "disk writes are failing");
-  rocksdb::ReadOptions options;
-  const std::string end = query.keys.empty() ? query.to : std::ranges::max(query.keys) + '\0';
-  const rocksdb::Slice bound = slice(end);
-  options.fill_cache = false;
-  options.iterate_upper_bound = &bound;
-  const std::unique_ptr<rocksdb::Iterator> it(rocks_->db->NewIterator(options, rocks_->of(query.area)));
-  node::StorePage page = query.keys.empty() ? read_range(*it, query) : read_keys(*it, query);
-  if (!it->status().ok()) return failure(it->status(), path_);
-  return page;
+  return read_page(*rocks_, query, nullptr);
+}
+
+void Database::read(node::StoreQuery query, PageDone done) const {
+  if (!segments_ || query.keys.empty()) {
+    auto page = read(query);
+    reader_.wait();
+    return done(std::move(page));
+  }
+  auto locations = segments_->locate(query);
+  reader_.post([&rocks = *rocks_, state = std::make_shared<rocksdb::ManagedSnapshot>(rocks_->db.get()),
+                located = std::move(locations), keys = std::move(query), answer = std::move(done)] {
+    const auto disk = [&](const node::StoreQuery& part) { return read_page(rocks, part, state->snapshot()); };
+    answer(segments::read_located(disk, keys, located));
+  });
 }
 
 /// Used instead of RocksDB's Resume(), which may keep the failed write-ahead log: the next write to it would
 /// abort the process.
 Result<void> Database::reopen() {
+  reader_.wait();
   segments_.reset();
   reclaimer_.reset();
   rocks_.reset();
@@ -305,7 +337,7 @@ Result<void> Database::restore_headers() {
 Result<void> Database::write_raw(std::span<const node::StoreBatch> batches, Sync sync) {
   start_compactions();
   reclaimer_->note(batches);
-  rocksdb::WriteBatch pending;
+  rocksdb::WriteBatch pending(std::min(encoded_bytes(batches), write_bytes_max));
   const auto flush = [&](bool last) {
     rocksdb::WriteOptions options;
     options.sync = last && sync == Sync::yes;

@@ -12,6 +12,7 @@
 #include "base/result.hpp"
 #include "node/contract/store.hpp"
 #include "store/confirmed.hpp"
+#include "store/read_thread.hpp"
 #include "store/reclaimer.hpp"
 
 namespace meshmq::segments {
@@ -49,6 +50,10 @@ class Database {
   using Visit = std::function<void(std::string_view key, std::string_view value)>;
   Result<void> for_each(node::StoreArea area, const Visit& visit, std::string_view after = {}) const;
   Result<node::StorePage> read(const node::StoreQuery& query) const;
+  /// The same, but the keys of a journal are read on another thread, as they are now, while writing goes on.
+  /// Answers come in the order of the calls.
+  using PageDone = std::function<void(Result<node::StorePage>)>;
+  void read(node::StoreQuery query, PageDone done) const;
   /// Compactions wait for this call or the first write: they would slow the reading at a start.
   void start_compactions();
   /// Writes the batches in order. After a failure, a prefix of them is written, and the next one perhaps in
@@ -85,6 +90,7 @@ class Database {
   std::string owner_;
   Confirmed confirmed_;
   bool write_failed_ = false;  ///< the database must be reopened before the next write
+  mutable ReadThread reader_;  ///< it uses rocks_, so it ends first
 };
 
 }  // namespace meshmq::store

@@ -104,6 +104,18 @@ class Samples(SceneTest):
     def test_a_replica_of_format_2_is_promoted(self) -> None:
         self.assert_cluster_of_format_2_is_whole(["n2", "n3"])
 
+    def test_a_journal_and_a_replica_of_format_3(self) -> None:
+        """`gone` had received its messages, which were published alternately with those of `away`."""
+        for name in ("n2", "n3"):
+            settings = {"cluster.start_wait": "1s"}
+            node = self.scene.node(self.scene.host(alone=True), f"{name}@127.0.0.1", "relcookie", settings)
+            self.unpack(node, "journal-format-3", name).start()
+            archive = node.client("archive", clean=False).receive_payloads(100)
+            self.assertTrue(archive == [f"{n} " + "x" * 100_000 for n in range(100)])
+            self.assertEqual(node.client("away", clean=False).receive_payloads(201), [f"waits {n}" for n in range(201)])
+            node.client("publisher").publish("t/1", "new", qos=1)
+            self.assertEqual(node.client("gone", clean=False).receive_payloads(1), ["new"])
+
     def test_sessions_are_set_aside_once_if_a_version_without_them_has_run(self) -> None:
         node = self.node_on("journal-format-1", "gone-back")
         (aside,) = (node.directory / "data").glob("sessions.stale-*")

@@ -73,7 +73,8 @@ struct StorePage {
   std::string next_key() const { return rows.back().key + '\0'; }
 };
 
-/// The disk of durable sessions. Writes and reads are done and answered in the order of the calls.
+/// The disk of durable sessions. Writes and reads are done and answered in the order of the calls,
+/// except that the answer to a read of keys may follow those to later writes.
 class JournalPort : public StorePort {
  public:
   /// Answered by JournalRead.

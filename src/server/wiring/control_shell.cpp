@@ -74,8 +74,9 @@ void ControlShell::JournalDisk::store(node::StoreBatch batch) {
 }
 
 void ControlShell::JournalDisk::read(node::StoreQuery query) {
-  shell.store_->sessions().query([this, query = std::move(query)](const store::Database& database) {
-    answer(node::JournalRead{database.read(query)});
+  shell.store_->sessions().query([this, query = std::move(query)](const store::Database& database) mutable {
+    database.read(std::move(query),
+                  [this](Result<node::StorePage> page) { answer(node::JournalRead{std::move(page)}); });
   });
 }
 
