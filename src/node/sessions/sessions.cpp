@@ -41,6 +41,7 @@ void Sessions::handle(SessionRegistered& m, Now now) {
 void Sessions::peer(const PeerEvent& event, Now now) {
   if (!std::holds_alternative<PeerWent>(event.what)) return;
   preparation_.peer_down(event.node);
+  links_.peer_down(event.node);
   gate_.peer_down(event.node);
   moves_.peer_down(event.node, now);
 }
@@ -51,13 +52,18 @@ bool Sessions::is_gated(std::string_view frame) const {
 
 void Sessions::frame(const std::string& node, std::string_view bytes, Now now) {
   if (preparation_.frame(node, bytes)) return;
+  if (static_cast<PeerFrame>(bytes.front()) == PeerFrame::deduplicated) {
+    const std::optional<std::string> inner = links_.receive(node, bytes);
+    if (!inner) return ports_.hang_up(node);
+    return inner->empty() ? void() : moves_.message(node, *inner, now);
+  }
   if (!is_gated(bytes)) return moves_.message(node, bytes, now);
   gate_.wait(node, [this, node, request = std::string(bytes)](Now at) { moves_.message(node, request, at); });
 }
 
 bool Sessions::send_to_peer(const std::string& node, std::string bytes) {
   if (!is_gated(bytes) || node == config_.name || !cluster_.running(node))
-    return cluster_.send_message(node, std::move(bytes));
+    return links_.send(node, std::move(bytes));
   const auto enter_gate = [this, node, bytes] {
     gate_.wait(node, [this, node, bytes](Now) { (void)cluster_.send_message(node, bytes); });
   };

@@ -14,6 +14,7 @@
 #include "node/contract/messages.hpp"
 #include "node/contract/peer_gate.hpp"
 #include "node/contract/ports.hpp"
+#include "node/sessions/dedup_links.hpp"
 #include "node/sessions/flush_barriers.hpp"
 #include "node/sessions/move_gate.hpp"
 #include "node/sessions/move_preparation.hpp"
@@ -56,7 +57,10 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   FrameOwner frames() const override { return FrameOwner::sessions; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
   void peer(const PeerEvent& event, Now now) override;
-  void tick(Now now) override { moves_.tick(now); }
+  void tick(Now now) override {
+    moves_.tick(now);
+    links_.tick(now);
+  }
   void write_rows(Now) override { moves_.end_of_turn(); }
   bool answer_waiting(Now now) override;
 
@@ -123,6 +127,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   ShutdownSnapshots shutdown_snapshots_;
   PeerGate<Client> connacks_;
   MovePreparation preparation_{*this};
+  DedupLinks links_{config_, cluster_};
   MoveGate gate_{cluster_, flush_barriers_};
 };
 
