@@ -42,6 +42,7 @@ meshmq_sim_test(combined SEEDS 1000 OPTIONS --combined)
 meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all)
 # These scenarios depend on a race that only some seeds meet.
 meshmq_sim_test(stop_beside_paused_node SEEDS 200 OPTIONS --regression stop_beside_paused_node)
+meshmq_sim_test(express_waves SEEDS 100 OPTIONS --regression express_waves)
 meshmq_sim_test(partition_during_move SEEDS 200 OPTIONS --regression partition_during_move)
 meshmq_sim_test(minority_during_move SEEDS 300 OPTIONS --regression minority_during_move)
 meshmq_sim_test(minority_in_turn SEEDS 60 OPTIONS --regression minority_in_turn)

@@ -66,6 +66,7 @@ void Disk::read(node::StoreQuery query, std::function<void(node::StorePage)> don
   hang(std::exchange(read_hang_, 0));
   write({}, [this, query = std::move(query), done = std::move(done)](const node::StoreOutcome&) mutable {
     query.bytes_max = 64 * (1 + random_.below(random_.percent(50) ? 20 : 2000));
+    if (!query.receivers) query.bytes_max = std::min(query.bytes_max, page_bytes_);
     done(read_checked(std::move(query)));
   });
 }

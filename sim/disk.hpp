@@ -44,6 +44,8 @@ class Disk {
   void restore(const Rows& rows);
   /// A write takes so long, on the average.
   void set_delay(Micros delay) { delay_ = delay; }
+  /// Every page of a range ends after so many bytes, as if the store were large.
+  void limit_pages(std::size_t bytes) { page_bytes_ = bytes; }
   /// Writes fail.
   void set_full(bool full) { full_ = full; }
 
@@ -67,6 +69,7 @@ class Disk {
   Micros delay_ = 1_ms;
   Micros last_ = 0;
   Micros read_hang_ = 0;
+  std::size_t page_bytes_ = SIZE_MAX;
   bool full_ = false;
 };
 

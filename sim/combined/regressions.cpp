@@ -56,6 +56,23 @@ void hand_over_long_queue(Combined& run) {
   run.wait(4_s);
 }
 
+/// Other clients ask for their sessions while the replica is still being read.
+void fail_over_long_queue(Combined& run) {
+  const std::string node = run.node_of(0);
+  Disk& replica = run.disk(node_after(run, node, 1));
+  run.take_offline(0, 9_s);
+  while (run.node_of(1) != node) run.move_client(1);
+  run.wait(5_s);
+  replica.limit_pages(300);
+  replica.set_delay(10_ms);
+  run.crash(node);
+  run.move_client(1);
+  if (run.up_to(2) == 0) run.move_client(1);
+  run.wait(5_s);
+  replica.limit_pages(SIZE_MAX);
+  run.start(node);
+}
+
 void crash_repeatedly(Combined& run) {
   for (Micros uptime = 1000_ms; uptime < 1020_ms; uptime += 2_ms) {
     run.wait(uptime);
@@ -446,6 +463,7 @@ std::vector<Regression> regressions() {
       {"group_behind_partition", {{"shared", "qos2"}, "losses", 3}, isolate_subscribers_node},
       {"group_on_unmet_node", {{"shared"}, "losses", 3}, start_without_subscribers_node},
       {"zone_after_handover", {{"zones"}, "losses", 3}, hand_over_long_queue},
+      {"express_waves", {{"qos2"}, "losses", 3}, fail_over_long_queue},
       {"delayed_at_crash", {{"delayed"}, "crashes", 1}, crash_repeatedly},
       {"api_at_crash", {{"api"}, "crashes", 1}, crash_repeatedly},
       {"hints_at_their_limit", {{"small_hints", "shared"}, "losses", 3}, isolate_subscribers_node},

@@ -7,7 +7,7 @@ import subprocess
 from harness import SceneTest, eventually, eventually_equal, main, wait_running
 from test_durable import gauge
 
-# While the file exists, the archive's messages cannot be written.
+# While the file exists, a node cannot write a segment of its own messages, which only the archive fills.
 HANGING_WRITE = """
 #define _GNU_SOURCE
 #include <stdlib.h>
@@ -15,7 +15,7 @@ HANGING_WRITE = """
 #include <sys/syscall.h>
 #include <unistd.h>
 ssize_t write(int fd, const void *data, size_t size) {
-  if (size > 1000 && memmem(data, size, "ARCHIVEARCHIVEARCHIVE", 21))
+  if (memmem(data, size, "\\360\\3\\0\\0\\0\\0\\0\\0", 8) && lseek(fd, 0, SEEK_CUR) >= 0)
     while (access(getenv("HANG_WHILE"), F_OK) == 0) usleep(20000);
   return syscall(SYS_write, fd, data, size);
 }

@@ -89,10 +89,10 @@ void JournalReplay::discard(std::string_view client_id) {
 }
 
 bool JournalReplay::load_head(RowNumber number, ByteReader& r) {
+  if (ByteReader ahead = r; only_ && !only_(ahead.bytes16())) return ahead.ok();
   auto loaded = std::make_unique<Loading>();
   ReplayedSession& replayed = loaded->replayed;
   if (sessions_.contains(number) || !read_head(r, *replayed.session, *replayed.state)) return false;
-  if (only_ && !only_(replayed.session->client_id)) return true;
   replayed.state->number = number;
   const std::string_view tail = r.rest();
   replayed.stamp = tail.substr(0, JournalBatch::Head::stamp_bytes);
@@ -109,7 +109,7 @@ bool JournalReplay::load_subscription(RowNumber number, std::string_view filter,
   if (!r.ok() || filter.empty()) return false;
   if (Loading* owner = loading(number)) {
     owner->replayed.subscriptions.emplace_back(filter, options);
-  } else {
+  } else if (!replica_) {
     result_.garbage.push_back(row_key(RowKind::subscription, number, filter));
   }
   return true;
@@ -124,7 +124,7 @@ bool JournalReplay::load_window(RowNumber number, ByteReader& r) {
   if (Loading* owner = loading(number)) {
     for (const JournalWindow::Sent& sent : window.sent) owner->sent.try_emplace(sent.row);
     owner->window = std::move(window);
-  } else {
+  } else if (!replica_) {
     result_.garbage.push_back(row_key(RowKind::window, number));
   }
   return true;
@@ -145,8 +145,29 @@ bool JournalReplay::load_dedup_ids(RowNumber row, ByteReader& r) {
   return true;
 }
 
+std::vector<RowNumber> JournalReplay::receiving_sessions() const {
+  std::vector<RowNumber> numbers;
+  for (const auto& [number, loaded] : sessions_) {
+    if (!loaded->replayed.deferred) numbers.push_back(number);
+  }
+  std::ranges::sort(numbers);
+  return numbers;
+}
+
+/// Also true if the list cannot be read.
+bool JournalReplay::has_receiver(ByteReader receivers) {
+  while (!receivers.at_end()) {
+    JournalReceiver receiver;
+    if (!read_receiver(receivers, receiver)) return true;
+    const Loading* owner = loading(receiver.session);
+    if (owner != nullptr && !owner->replayed.deferred) return true;
+  }
+  return false;
+}
+
 bool JournalReplay::load_message(RowNumber row, ByteReader& r) {
   ByteReader receivers(r.bytes32());
+  if ((only_ || deferred_ != 0) && r.ok() && !has_receiver(receivers)) return true;
   const auto message = mqtt::Message::decode(r.rest(), clock_ahead_);
   if (!message) return false;
   if (ungiven_.size() == ungiven_max || receivers_.size() >= ungiven_max) give_messages();

@@ -73,6 +73,8 @@ class JournalReplay {
   /// Of a replica: gives up the longest queues until backlog_bytes() is at most `bytes`. Those of `awaited`
   /// clients go last, unless they are longer than that.
   void defer_long_queues(std::size_t bytes, const ClientFilter& awaited);
+  /// Of a replica, after its heads: the numbers of the sessions that take messages, ascending.
+  std::vector<RowNumber> receiving_sessions() const;
   bool all_are_deferred() const { return deferred_ != 0 && deferred_ == sessions_.size(); }
   /// As backlog_bytes(), if each session had its own copy of a message.
   std::size_t unshared_backlog_bytes();
@@ -122,6 +124,7 @@ class JournalReplay {
   bool load_message(RowNumber row, ByteReader& r);
   bool load_qos2_record(RowNumber row, ByteReader& r);
   bool load_hint(RowKind kind, RowNumber row, ByteReader& r);
+  bool has_receiver(ByteReader receivers);
   void prefetch_queues();
   void give_messages();
   /// False: the session has ended, or has finished with the message.

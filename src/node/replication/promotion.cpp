@@ -7,6 +7,15 @@
 
 namespace meshmq::node {
 
+namespace {
+
+/// Unrouted messages wait for all their receivers, and their publishers must not overtake them.
+bool may_be_early(const broker::ReplayedSession& session) {
+  return session.qos2_records.empty();
+}
+
+}  // namespace
+
 Promotion::Promotion(ReplicationContext& context, ReplicaStore& held, ReplicaReports& reports,
                      SessionMoves& moves, FlushBarriers& flush_barriers)
     : context_(context),
@@ -17,8 +26,10 @@ Promotion::Promotion(ReplicationContext& context, ReplicaStore& held, ReplicaRep
       routes_(context.cluster) {
   reader_.is_awaited = [this](std::string_view client_id) { return wanted_.contains(client_id); };
   reader_.on_heads_read = [this] { answer_wanted(); };
-  reader_.on_read = [this](broker::Replayed replayed) { take_sessions(std::move(replayed)); };
-  reader_.on_damage = [this](Now now) { abandon(now); };
+  reader_.on_read = [this](broker::Replayed replayed) { read_ = std::move(replayed); };
+  reader_.on_damage = express_.reader.on_damage = [this](Now) { damaged_ = true; };
+  express_.reader.is_awaited = reader_.is_awaited;
+  express_.reader.on_read = [this](broker::Replayed replayed) { take_express(std::move(replayed)); };
 }
 
 void Promotion::begin(ReplicaId id, bool owns_wills) {
@@ -30,14 +41,14 @@ void Promotion::begin(ReplicaId id, bool owns_wills) {
   replica().state = ReplicaInfo::State::promoting;
   context_.changed = true;
   promoted_before_ = sessions_promoted_;
-  stage_ = Stage::waiting;
+  stage_ = Stage::reading;
   // An older node replays its hints only at the end, after newer messages have reached an early wave.
   const cluster::Cluster& cluster = context_.cluster;
-  const bool in_waves = std::ranges::all_of(cluster.membership().others(), [&](const std::string& node) {
+  in_waves_ = std::ranges::all_of(cluster.membership().others(), [&](const std::string& node) {
     return !cluster.running(node) || cluster.has_feature(node, cluster::wire::feature_resume);
   });
-  awaited_go_first_ = in_waves;
-  reader_.begin(id_, cluster.clocks().ahead_of(replica().primary), in_waves);
+  awaited_go_first_ = in_waves_;
+  reader_.begin(id_, cluster.clocks().ahead_of(replica().primary), in_waves_);
 }
 
 void Promotion::abandon(Now now) {
@@ -51,6 +62,15 @@ void Promotion::abandon(Now now) {
 
 void Promotion::reset() {
   reader_.discard_backlog();
+  reader_.cancel();
+  read_.reset();
+  express_.reader.cancel();
+  express_.pause = Duration(0);
+  express_.not_before = {};
+  express_.resumed.clear();
+  express_.unfit.clear();
+  express_.chosen.clear();
+  damaged_ = hints_inherited_ = false;
   wanted_.clear();
   pending_.reset();
   offline_.clear();
@@ -61,6 +81,7 @@ void Promotion::reset() {
 // ---------------------------------------------------------------- clients that wait
 
 bool Promotion::lacks(const std::string& client_id) const {
+  if (express_.resumed.contains(client_id)) return true;
   return pending_ ? !pending_->contains(client_id) : reader_.lacks(client_id);
 }
 
@@ -76,21 +97,61 @@ void Promotion::answer_wanted() {
   }
 }
 
+void Promotion::begin_express() {
+  express_.chosen.clear();
+  for (const auto& [client_id, nodes] : wanted_) {
+    if (!express_.unfit.contains(client_id)) express_.chosen.insert(client_id);
+  }
+  if (express_.chosen.empty()) return;
+  express_.reader.begin_with(
+      id_, context_.cluster.clocks().ahead_of(replica().primary),
+      [this](std::string_view client_id) { return express_.chosen.contains(client_id); });
+}
+
+void Promotion::take_express(broker::Replayed replayed) {
+  MESHMQ_ASSERT(stage_ == Stage::reading, "one wave starts at a time");
+  for (broker::ReplayedSession& promoted : replayed.sessions) {
+    if (!promoted.deferred && may_be_early(promoted)) unoffered_.push_back(prepare(std::move(promoted)));
+  }
+  if (unoffered_.empty()) {
+    express_.unfit.insert(express_.chosen.begin(), express_.chosen.end());
+    return express_.reader.discard_backlog();
+  }
+  inherit_hints(replayed);
+  express_.in_wave = true;
+  offer_wave();
+}
+
 // ---------------------------------------------------------------- from the disk to the workers
 
+void Promotion::advance_reading(Now now) {
+  if (damaged_) return abandon(now);
+  if (read_) {
+    express_.reader.cancel();
+    return take_sessions(*std::exchange(read_, std::nullopt));
+  }
+  if (!in_waves_ || !reader_.takes_long() || express_.reader.busy() || now.mono < express_.not_before) return;
+  begin_express();
+}
+
+std::shared_ptr<broker::ReplayedSession> Promotion::prepare(broker::ReplayedSession promoted) {
+  // A client that was connected may still be, to a primary that is only unreachable.
+  if (promoted.session->will && (!owns_wills_ || promoted.head_changed))
+    promoted.session->will->owner = broker::WillOwner::peers;
+  promoted.session->arrival->former_owners.promote_from(replica().primary);
+  return std::make_shared<broker::ReplayedSession>(std::move(promoted));
+}
+
 void Promotion::take_sessions(broker::Replayed replayed) {
-  if (!pending_) inherit_hints(replayed);
-  pending_.emplace();
+  inherit_hints(replayed);
+  pending_.emplace().reserve(replayed.sessions.size());
   has_deferred_ = false;
   for (broker::ReplayedSession& promoted : replayed.sessions) {
-    pending_->insert(promoted.session->client_id.str());
+    std::string client_id = promoted.session->client_id.str();
+    if (express_.resumed.contains(client_id)) continue;
+    pending_->insert(std::move(client_id));
     has_deferred_ = has_deferred_ || promoted.deferred;
-    if (promoted.deferred) continue;
-    // A client that was connected may still be, to a primary that is only unreachable.
-    if (promoted.session->will && (!owns_wills_ || promoted.head_changed))
-      promoted.session->will->owner = broker::WillOwner::peers;
-    promoted.session->arrival->former_owners.promote_from(replica().primary);
-    ready_.push_back(std::make_shared<broker::ReplayedSession>(std::move(promoted)));
+    if (!promoted.deferred) ready_.push_back(prepare(std::move(promoted)));
   }
   answer_wanted();
   begin_wave();
@@ -101,8 +162,6 @@ void Promotion::begin_wave() {
     for (auto& session : std::exchange(ready_, {}))
       chosen(*session) ? unoffered_.push_back(std::move(session)) : ready_.push_back(std::move(session));
   };
-  // Unrouted messages wait for all their receivers, and their publishers must not overtake them.
-  const auto may_be_early = [](const broker::ReplayedSession& one) { return one.qos2_records.empty(); };
   if (std::exchange(awaited_go_first_, false) &&
       ready_.size() >= context_.config.broker.paging.bulk.messages) {
     take_if([&](const broker::ReplayedSession& one) {
@@ -112,6 +171,10 @@ void Promotion::begin_wave() {
   if (unoffered_.empty())
     take_if([&](const broker::ReplayedSession& one) { return !has_deferred_ || may_be_early(one); });
   if (unoffered_.empty() && has_deferred_) return read_rest();
+  offer_wave();
+}
+
+void Promotion::offer_wave() {
   for (const auto& promoted : unoffered_) {
     if (!promoted->head_changed) offline_.push_back(promoted->session->client_id.str());
     if (!is_last_wave()) wave_.push_back(promoted->session->client_id.str());
@@ -122,7 +185,7 @@ void Promotion::begin_wave() {
 
 /// The sessions that were held back are read again, together with the deferred ones.
 void Promotion::read_rest() {
-  stage_ = Stage::waiting;
+  stage_ = Stage::reading;
   ready_.clear();
   reader_.discard_backlog();
   reader_.read_deferred(
@@ -135,16 +198,26 @@ void Promotion::end_wave(Now now) {
   replica().state = ReplicaInfo::State::promoting;
   context_.changed = true;
   stage_ = Stage::waiting;
-  context_.journal.await_workers([this](Now) {
-    for (const std::string& client_id : std::exchange(wave_, {})) pending_->erase(client_id);
-    context_.log.info("Failover: {} sessions of {} have resumed, {} follow",
-                      sessions_promoted_ - promoted_before_, replica().primary, pending_->size());
-    answer_wanted();
-    begin_wave();
-  });
+  context_.journal.await_workers([this](Now at) { wave_has_resumed(at); });
+}
+
+void Promotion::wave_has_resumed(Now now) {
+  for (std::string& client_id : std::exchange(wave_, {})) {
+    if (pending_) pending_->erase(client_id);
+    if (express_.in_wave) express_.resumed.insert(std::move(client_id));
+  }
+  context_.log.info("Failover: {} sessions of {} have resumed{}", sessions_promoted_ - promoted_before_,
+                    replica().primary, express_.in_wave ? ", the last ones at their clients' request" : "");
+  answer_wanted();
+  if (!std::exchange(express_.in_wave, false)) return begin_wave();
+  express_.reader.discard_backlog();
+  express_.not_before = now.mono + express_.pause;
+  express_.pause = std::clamp(2 * express_.pause, Duration(100), Duration(4000));
+  stage_ = Stage::reading;
 }
 
 void Promotion::inherit_hints(broker::Replayed& replayed) {
+  if (std::exchange(hints_inherited_, true)) return;
   qos2_records_ = std::move(replayed.qos2_records);
   HintsInherited inherited{std::move(replayed.late)};
   for (broker::JournalHint& envelope : replayed.handoff) {
@@ -158,11 +231,12 @@ void Promotion::inherit_hints(broker::Replayed& replayed) {
 void Promotion::hand_over(Now now) {
   for (std::size_t i = 0; i < portion_sessions && !unoffered_.empty(); ++i, unoffered_.pop_front())
     sessions_.push_back(std::move(unoffered_.front()));
+  const broker::BacklogId backlog = (express_.in_wave ? express_.reader : reader_).backlog();
   std::erase_if(sessions_, [&](const std::shared_ptr<broker::ReplayedSession>& promoted) {
     ClientRow row = client_row_of(*promoted);
     row.stamp = promoted_stamp(row.stamp, context_.random.next());
     return moves_.promote(replica().primary, row,
-                          {promoted->session->client_id.str(), promoted, false, reader_.backlog()}, now);
+                          {promoted->session->client_id.str(), promoted, false, backlog}, now);
   });
   if (!sessions_.empty() || !unoffered_.empty()) return;
   stage_ = Stage::waiting;
@@ -176,6 +250,7 @@ void Promotion::hand_over(Now now) {
 // ---------------------------------------------------------------- messages in transit
 
 void Promotion::advance(Now now) {
+  if (stage_ == Stage::reading) advance_reading(now);
   if (stage_ == Stage::handing) hand_over(now);
   if (stage_ == Stage::routes) routes_.open(now, [&](ReplicaId) { announce_routes(now); });
   if (stage_ == Stage::late && hints_.is_over(now)) end_wave(now);

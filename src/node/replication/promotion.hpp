@@ -19,8 +19,9 @@
 namespace meshmq::node {
 
 /// One replica is promoted at a time. It is erased when this node's own journal and replicas have all of it.
-/// Its sessions start in up to three waves: in a large replica those that clients wait for, then those with
-/// short queues, then the rest. Thread rule: one owner.
+/// Its sessions start in waves: in a large replica those that clients wait for, then those with short queues,
+/// then the rest. While it is being read, a second reader fetches the sessions that clients ask for, which
+/// start in *express* waves. Thread rule: one owner.
 ///
 ///     each wave:  the workers commit the sessions -> all nodes have the routes -> their hints have arrived
 ///     at the end: the primary's unrouted messages are routed -> committed -> promoted
@@ -45,20 +46,39 @@ class Promotion {
   /// `owns_wills`: no running node holds the wills of the primary's clients.
   void begin(ReplicaId id, bool owns_wills);
   void advance(Now now);
-  void handle(const BacklogStaged& m) { reader_.handle(m); }
+  void handle(const BacklogStaged& m) {
+    reader_.handle(m);
+    express_.reader.handle(m);
+  }
   /// A client of that node waits. The sessions of the last wave need no answer: the replica ends with it.
   void want(const std::string& node, const std::string& client_id);
   std::uint64_t promoted_sessions() const { return sessions_promoted_; }
 
  private:
-  enum class Stage : std::uint8_t { idle, waiting, handing, routes, late };
+  enum class Stage : std::uint8_t { idle, reading, waiting, handing, routes, late };
+  struct Express {
+    ReplicaReader reader;
+    bool in_wave = false;
+    /// Every wave replays all hints, so they become rarer.
+    Duration pause{0};
+    TimePoint not_before{};
+    std::unordered_set<std::string> resumed{};
+    std::unordered_set<std::string> unfit{};  ///< they must wait for a later wave
+    std::set<std::string, std::less<>> chosen{};
+  };
 
   StoredReplica& replica() { return held_.all().at(id_); }
   void take_sessions(broker::Replayed replayed);
+  std::shared_ptr<broker::ReplayedSession> prepare(broker::ReplayedSession promoted);
+  void advance_reading(Now now);
+  void begin_express();
+  void take_express(broker::Replayed replayed);
+  void offer_wave();
+  void wave_has_resumed(Now now);
   void begin_wave();
   void read_rest();
   void end_wave(Now now);
-  bool is_last_wave() const { return ready_.empty() && !has_deferred_; }
+  bool is_last_wave() const { return !express_.in_wave && ready_.empty() && !has_deferred_; }
   bool lacks(const std::string& client_id) const;
   void answer_wanted();
   void inherit_hints(broker::Replayed& replayed);
@@ -78,6 +98,11 @@ class Promotion {
   Stage stage_ = Stage::idle;
   ReplicaId id_ = 0;
   ReplicaReader reader_{context_};
+  std::optional<broker::Replayed> read_;  ///< its result, until an express wave has ended
+  bool damaged_ = false;
+  Express express_{ReplicaReader(context_)};
+  bool in_waves_ = false;
+  bool hints_inherited_ = false;
   std::map<std::string, std::set<std::string>, std::less<>> wanted_;  ///< client ids, and the nodes that wait
   /// After the first pass: the client ids whose wave has not ended.
   std::optional<std::unordered_set<std::string>> pending_;

@@ -1,5 +1,6 @@
 #include "node/replication/replica_reader.hpp"
 
+#include <bit>
 #include <utility>
 #include <vector>
 
@@ -11,18 +12,35 @@ void ReplicaReader::begin(ReplicaId id, WallMillis clock_ahead, bool may_defer) 
   id_ = id;
   clock_ahead_ = clock_ahead;
   readable_ = true;
+  bytes_read_ = 0;
   begin_pass(!may_defer);
 }
 
-void ReplicaReader::read_deferred(ClientFilter deferred) {
-  begin_pass(true);
-  replay_->read_only(std::move(deferred));
+void ReplicaReader::begin_with(ReplicaId id, WallMillis clock_ahead, ClientFilter chosen) {
+  id_ = id;
+  clock_ahead_ = clock_ahead;
+  begin_pass(false, std::move(chosen));
 }
 
-void ReplicaReader::begin_pass(bool copying) {
+void ReplicaReader::read_deferred(ClientFilter deferred) {
+  begin_pass(true, std::move(deferred));
+}
+
+void ReplicaReader::cancel() {
+  ++pass_;
+  reading_ = heads_read_ = false;
+  replay_.reset();
+  receivers_.reset();
+  unread_.reset();
+}
+
+void ReplicaReader::begin_pass(bool copying, ClientFilter only) {
+  cancel();
   copying_ = copying;
-  heads_read_ = false;
+  selective_ = static_cast<bool>(only);
+  deferrals_ = 0;
   replay_ = std::make_unique<broker::JournalReplay>(broker::JournalReplay::of_replica(clock_ahead_));
+  replay_->read_only(std::move(only));
   unread_ = ReplicaStore::rows_of(id_);
   read_on();
 }
@@ -37,20 +55,28 @@ void ReplicaReader::read_on() {
   reading_ = true;
   // Every read may have to wait for a write, so there must be few of them.
   if (!copying_) unread_->bytes_max *= 4;
-  const auto has_failed = [this](Now now) {
-    reading_ = heads_read_ = false;
-    replay_.reset();
+  unread_->for_copy = copying_;
+  unread_->receivers = receivers_;
+  const auto has_come = [this, pass = pass_](const StorePage& page, Now now) {
+    if (pass == pass_) take_page(page, now);
+  };
+  const auto has_failed = [this, pass = pass_](Now now) {
+    if (pass != pass_) return;
+    cancel();
     on_damage(now);
   };
-  context_.journal.reads().read(
-      *std::exchange(unread_, std::nullopt), [this](const StorePage& page, Now now) { take_page(page, now); },
-      has_failed);
+  context_.journal.reads().read(*std::exchange(unread_, std::nullopt), has_come, has_failed);
+}
+
+/// From now on the disk may skip the messages of all other sessions.
+void ReplicaReader::narrow() {
+  receivers_ = std::make_shared<const std::vector<std::uint64_t>>(replay_->receiving_sessions());
 }
 
 void ReplicaReader::take_page(const StorePage& page, Now now) {
   reading_ = false;
   // No session would gain from the rest of this pass.
-  if (replay_->all_are_deferred()) return begin_pass(true);
+  if (!selective_ && replay_->all_are_deferred()) return begin_pass(true);
   if (page.more) unread_ = {StoreArea::replicas, page.next_key(), ReplicaStore::rows_of(id_).to};
   // The disk reads the next page meanwhile.
   read_on();
@@ -58,18 +84,24 @@ void ReplicaReader::take_page(const StorePage& page, Now now) {
     const std::string_view key = std::string_view(row.key).substr(sizeof(ReplicaId));
     if (!replay_->load(key, *row.value)) readable_ = false;
     const auto kind = static_cast<broker::RowKind>(ByteReader(key).u8());
-    if (kind > broker::RowKind::head && !std::exchange(heads_read_, true)) on_heads_read();
+    bytes_read_ += row.key.size() + row.value->size();
+    if (kind <= broker::RowKind::head || std::exchange(heads_read_, true)) continue;
+    if (selective_ && !copying_) narrow();
+    if (on_heads_read) on_heads_read();
   }
   const std::size_t page_bytes = context_.config.broker.paging.bulk.bytes;
-  if (!copying_ && replay_->backlog_bytes() > 4 * page_bytes)
+  if (!copying_ && replay_->backlog_bytes() > 4 * page_bytes) {
     replay_->defer_long_queues(2 * page_bytes, is_awaited);
+    // Each time the disk reads the headers of all segments.
+    if (std::has_single_bit(++deferrals_)) narrow();
+  }
   page.more ? read_on() : end_pass(now);
 }
 
 void ReplicaReader::end_pass(Now now) {
   if (replay_->unshared_backlog_bytes() >= context_.config.broker.paging.bulk.bytes) stage_backlog();
-  heads_read_ = false;
-  broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
+  broker::Replayed replayed = replay_->finish(now);
+  cancel();
   on_read(std::move(replayed));
 }
 

@@ -10,9 +10,9 @@
 namespace meshmq::node {
 
 /// The first pass writes nothing while it reads, and defers the sessions whose queues do not fit into a few
-/// pages. The second pass copies those queues to the workers page by page, ahead of their sessions (see
-/// broker::BacklogTransfer). Messages go in the order of their rows, so a shared one stays shared. Thread
-/// rule: one owner.
+/// pages. The second pass gives those queues to the workers page by page, ahead of their sessions (see
+/// broker::BacklogTransfer); the disk then stores only references to the replica's messages. They go in the
+/// order of their rows, so a shared one stays shared. Thread rule: one owner.
 class ReplicaReader {
  public:
   using ClientFilter = broker::JournalReplay::ClientFilter;
@@ -28,8 +28,15 @@ class ReplicaReader {
   std::function<void(Now)> on_damage;
 
   void begin(ReplicaId id, WallMillis clock_ahead, bool may_defer);
+  /// Instead of begin(): a first pass that reads only the messages of these sessions.
+  void begin_with(ReplicaId id, WallMillis clock_ahead, ClientFilter chosen);
   /// The second pass.
   void read_deferred(ClientFilter deferred);
+  /// Ends a pass without a result.
+  void cancel();
+  bool busy() const { return replay_ != nullptr; }
+  /// The replica has turned out to be large.
+  bool takes_long() const { return bytes_read_ > 4 * context_.config.broker.paging.bulk.bytes; }
   void handle(const BacklogStaged& m);
   /// Under which queues have been staged; 0: none has.
   broker::BacklogId backlog() const { return backlog_; }
@@ -40,9 +47,10 @@ class ReplicaReader {
   bool all_rows_were_readable() const { return readable_; }
 
  private:
-  void begin_pass(bool copying);
+  void begin_pass(bool copying, ClientFilter only = {});
   void read_on();
   void take_page(const StorePage& page, Now now);
+  void narrow();
   void end_pass(Now now);
   void stage_backlog();
 
@@ -51,6 +59,11 @@ class ReplicaReader {
   WallMillis clock_ahead_ = 0;
   std::unique_ptr<broker::JournalReplay> replay_;
   std::optional<StoreQuery> unread_;
+  std::shared_ptr<const std::vector<std::uint64_t>> receivers_;  ///< for the next reads
+  std::uint64_t pass_ = 0;
+  std::size_t bytes_read_ = 0;
+  std::size_t deferrals_ = 0;
+  bool selective_ = false;
   bool copying_ = false;
   bool reading_ = false;
   bool heads_read_ = false;

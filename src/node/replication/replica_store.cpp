@@ -63,6 +63,7 @@ void ReplicaStore::handle(const std::string& node, std::uint64_t incarnation, co
   StoreWriter& writer = context_.journal.writer();
   const std::string prefix = rows_of(f.replica).from;
   for (StoreChange& row : *rows) {
+    reuse_.note_change(f.replica, row.key);
     checks_.note_change(f.replica, row.key);
     row.value ? writer.write(row.area, prefix + row.key, std::move(*row.value))
               : writer.erase(row.area, prefix + row.key);
@@ -94,6 +95,16 @@ void ReplicaStore::handle(const std::string& node, std::uint64_t incarnation, co
   replica.held_back = replica.left_behind = false;
   context_.changed = true;
   context_.send(node, replica_wire::Position{f.replica, f.number, replica.position});
+}
+
+void ReplicaStore::handle(const std::string& node, const replica_wire::PageOffer& f) {
+  const auto it = replicas_.find(f.replica);
+  const bool is_being_built = it != replicas_.end() && it->second.primary == node && !it->second.complete;
+  for (const auto& [id, older] : replicas_) {
+    if (is_being_built && older.primary == node && older.complete && !older.damaged)
+      return reuse_.begin(node, f, id);
+  }
+  context_.send(node, replica_wire::PageReused{f.replica});
 }
 
 void ReplicaStore::primary_reported(const std::string& node) {
@@ -138,6 +149,8 @@ void ReplicaStore::erase(ReplicaId id) {
   replica.complete = false;
   write_head(id, replica);
   erasing_.push_back({id, rows_of(id), replica.last_change});
+  erasing_.back().rest.keys_only = true;
+  reuse_.cancel(id);
   replicas_.erase(id);
   context_.changed = true;
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "node/replication/page_checks.hpp"
+#include "node/replication/page_reuse.hpp"
 #include "node/replication/replication_context.hpp"
 
 namespace meshmq::node {
@@ -45,6 +46,7 @@ class ReplicaStore {
   void handle(const std::string& node, std::uint64_t incarnation, const replica_wire::Rows& f);
   void handle(const std::string& node, std::uint64_t incarnation, const replica_wire::Resume& f);
   void handle(const std::string& node, replica_wire::Sums sums, Now now);
+  void handle(const std::string& node, const replica_wire::PageOffer& f);
   /// The stream from this node has ended, for one replica or (0) for all.
   void detach(const std::string& node, ReplicaId id = 0);
   void primary_reported(const std::string& node);
@@ -74,6 +76,7 @@ class ReplicaStore {
   ReplicationContext& context_;
   std::map<ReplicaId, StoredReplica> replicas_;
   PageChecks checks_{context_};
+  PageReuse reuse_{context_};
   std::deque<Erasing> erasing_;
   std::deque<std::pair<std::uint64_t, std::size_t>> unwritten_;  ///< change and bytes
   std::size_t unwritten_bytes_ = 0;

@@ -45,6 +45,20 @@ void write_body(ByteWriter& w, const Position& f) {
   w.u64(f.number);
   write_position(w, f.position);
 }
+void write_body(ByteWriter& w, const PageOffer& f) {
+  w.u64(f.replica);
+  w.bytes32(f.from);
+  w.bytes32(f.to);
+  w.u64(f.rows);
+  w.u64(f.checksum);
+}
+void write_body(ByteWriter& w, const PageReused& f) {
+  w.u64(f.replica);
+  w.u8(static_cast<std::uint8_t>(f.outcome));
+}
+void write_body(ByteWriter& w, const HeldBack& f) {
+  for (const LogPosition& position : f.positions) write_position(w, position);
+}
 void write_body(ByteWriter& w, const Promote& f) {
   w.bytes16(f.primary);
 }
@@ -106,6 +120,12 @@ Duplicates read_twice(ByteReader& r) {
   return f;
 }
 
+HeldBack read_held_back(ByteReader& r) {
+  HeldBack f;
+  while (!r.at_end()) f.positions.push_back(read_position(r));
+  return f;
+}
+
 Verified read_verified(ByteReader& r) {
   Verified f{r.u64(), r.u8() != 0};
   while (r.ok() && !r.at_end())
@@ -136,6 +156,12 @@ Result<Frame> read_any(ByteReader& r) {
       return Resume{r.u64(), r.u64()};
     case Position::kind:
       return Position{r.u64(), r.u64(), read_position(r)};
+    case PageOffer::kind:
+      return PageOffer{r.u64(), std::string(r.bytes32()), std::string(r.bytes32()), r.u64(), r.u64()};
+    case PageReused::kind:
+      return PageReused{r.u64(), static_cast<PageReused::Outcome>(r.u8())};
+    case HeldBack::kind:
+      return read_held_back(r);
     case Promote::kind:
       return Promote{std::string(r.bytes16())};
     case SessionWanted::kind:

@@ -108,6 +108,27 @@ struct Position {
   std::uint64_t number = 0;
   LogPosition position{};  ///< all zero: the replica cannot be continued
 };
+/// Instead of a page of the initial sync, which an older replica may have: the rows in [from, to).
+struct PageOffer {
+  static constexpr PeerFrame kind = PeerFrame::page_offer;
+  ReplicaId replica = 0;
+  std::string from;
+  std::string to;
+  std::uint64_t rows = 0;
+  std::uint64_t checksum = 0;
+};
+struct PageReused {
+  static constexpr PeerFrame kind = PeerFrame::page_reused;
+  enum class Outcome : std::uint8_t { copied, differs, no_replica };
+
+  ReplicaId replica = 0;
+  Outcome outcome = Outcome::no_replica;
+};
+/// The replicas that a node has but does not report: see HeldBackReplicas.
+struct HeldBack {
+  static constexpr PeerFrame kind = PeerFrame::held_back;
+  std::vector<LogPosition> positions{};
+};
 /// A client needs a session of this primary.
 struct Promote {
   static constexpr PeerFrame kind = PeerFrame::promote;
@@ -164,8 +185,9 @@ struct Unequal {
   std::uint64_t page = 0;
   std::uint64_t rows = 0;
 };
-using Frame = std::variant<Report, Rows, Replicated, Released, Resume, Position, Promote, SessionWanted,
-                           SessionAbsent, Duplicates, Verify, Verified, Sums, Unequal>;
+using Frame =
+    std::variant<Report, Rows, Replicated, Released, Resume, Position, Promote, SessionWanted, SessionAbsent,
+                 Duplicates, Verify, Verified, Sums, Unequal, PageOffer, PageReused, HeldBack>;
 
 std::string encode(const Frame& frame);
 /// Rows borrow from `bytes`.

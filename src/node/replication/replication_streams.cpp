@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "node/replication/page_reuse.hpp"
 
 namespace meshmq::node {
 
@@ -192,7 +193,7 @@ void ReplicationStreams::handle(const std::string& node, const replica_wire::Pos
 void ReplicationStreams::catch_up(const std::string& node, Stream& stream, Now now) {
   const auto span = tail_.after(*stream.behind, context_.config.broker.paging.bulk.bytes / 2);
   if (!span) {
-    context_.log.info("The replica on {} cannot catch up; sending the whole session store", node);
+    context_.log.info("The replica on {} cannot catch up; building a new one", node);
     context_.send(node, replica_wire::Released{stream.replica});
     return begin_stream(node, stream.in_sync, now);
   }
@@ -236,7 +237,36 @@ void ReplicationStreams::read_page(const std::string& node, const Stream& stream
                                 has_come);
 }
 
+/// The first page creates the replica and the last one completes it, so these are always sent.
+bool ReplicationStreams::offer_page(const std::string& node, Stream& stream, const StorePage& page) {
+  if (std::exchange(stream.page_differs, false) || !stream.offers_pages || stream.next_key.empty() ||
+      !page.more || !context_.cluster.has_feature(node, cluster::wire::feature_resume))
+    return false;
+  stream.offered_until = page.next_key();
+  context_.send(node, replica_wire::PageOffer{stream.replica, stream.next_key, stream.offered_until,
+                                              page.rows.size(), PageReuse::checksum(page.rows)});
+  return true;
+}
+
+void ReplicationStreams::handle(const std::string& node, const replica_wire::PageReused& f) {
+  const auto it = streams_.find(node);
+  if (it == streams_.end() || it->second.replica != f.replica || it->second.offered_until.empty()) return;
+  Stream& stream = it->second;
+  stream.page_differs = f.outcome != replica_wire::PageReused::Outcome::copied;
+  stream.offers_pages = f.outcome != replica_wire::PageReused::Outcome::no_replica;
+  if (!stream.page_differs) {
+    stream.next_key = stream.offered_until;
+    ++stream.reused_pages;
+  }
+  stream.offered_until.clear();
+  read_page(node, stream);
+}
+
 void ReplicationStreams::send_page(const std::string& node, Stream& stream, const StorePage& page, Now now) {
+  if (offer_page(node, stream, page)) return;
+  if (!page.more && stream.reused_pages != 0)
+    context_.log.info("The new replica on {} has reused {} pages of its predecessor", node,
+                      stream.reused_pages);
   std::string rows;
   for (const StoreChange& row : page.rows) replica_wire::write_row(rows, row);
   if (page.more) {

@@ -47,6 +47,7 @@ class ReplicationStreams final : public JournalReplication {
   void choose(std::vector<std::string> candidates, Now now);
   void handle(const std::string& node, const replica_wire::Replicated& f);
   void handle(const std::string& node, const replica_wire::Position& f, Now now);
+  void handle(const std::string& node, const replica_wire::PageReused& f);
   void peer_down(const std::string& node, Now now);
   /// Continues without this node's replica. The node may be chosen for a new one.
   void release(const std::string& node, Now now);
@@ -89,6 +90,10 @@ class ReplicationStreams final : public JournalReplication {
     std::uint64_t replicated = 0;
     /// While it catches up: the position sent so far, which is zero until its node has reported one.
     std::optional<LogPosition> behind{};
+    std::string offered_until{};  ///< the end of the page whose replica_wire::PageOffer is unanswered
+    bool offers_pages = true;
+    bool page_differs = false;
+    std::uint64_t reused_pages = 0;
   };
   /// A replica that may be resumed.
   struct Suspended {
@@ -107,6 +112,7 @@ class ReplicationStreams final : public JournalReplication {
   void trim_tail(Now now);
   void confirm_term(Now now);
   void read_page(const std::string& node, const Stream& stream);
+  bool offer_page(const std::string& node, Stream& stream, const StorePage& page);
   void send_page(const std::string& node, Stream& stream, const StorePage& page, Now now);
   void send(const std::string& node, Stream& stream, std::string_view rows, Now now);
 

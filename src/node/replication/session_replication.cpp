@@ -22,10 +22,13 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
   sessions.on_replica_wanted = [this](const std::string& primary, const std::string& client_id) {
     return promote_replica(primary, client_id);
   };
-  sessions.is_being_promoted = [this](const std::string& client_id) { return look_up(client_id); };
+  sessions.is_being_promoted = [this](const std::string& client_id) {
+    return look_up(client_id) || awaits_primary(client_id);
+  };
   promotion_.on_absent = [this](const std::string& node, const replica_wire::SessionAbsent& absent) {
     node == context_.config.name ? receive(node, absent, now_) : context_.send(node, absent);
   };
+  held_back_.on_absent = promotion_.on_absent;
   sessions.lacks_rows = [this] { return rows_are_missing(); };
   promotion_.on_promoted = [this](const std::string& primary, std::vector<std::string> client_ids, Now now) {
     // A primary behind a partition still uses its lanes, and takes them back when it heals.
@@ -186,9 +189,9 @@ void SessionReplication::frame(const std::string& node, std::string_view bytes, 
 }
 
 void SessionReplication::receive(const std::string& node, replica_wire::Report& f, Now now) {
-  const bool precedes_barrier = std::ranges::any_of(f.replicas, [](const ReplicaInfo& replica) {
-    return replica.state >= ReplicaInfo::State::routes_published;
-  });
+  // Hints are replayed for each wave, so the workers must also see the state between two of them.
+  const bool precedes_barrier = std::ranges::any_of(
+      f.replicas, [](const ReplicaInfo& replica) { return replica.state >= ReplicaInfo::State::promoting; });
   replica_reports_.receive(node, std::move(f));
   held_.primary_reported(node);
   // At once: a restored session that ended before the decision would publish its will a second time.
@@ -203,6 +206,13 @@ void SessionReplication::receive(const std::string& node, const replica_wire::Ro
 
 void SessionReplication::receive(const std::string&, const replica_wire::Promote& f, Now now) {
   failover_.request(f.primary, now);
+  review_due_ = true;
+}
+
+void SessionReplication::receive(const std::string& node, const replica_wire::HeldBack& f, Now) {
+  if (!held_back_.receive(node, f)) return;
+  // A promotion of that replica must hear the questions again.
+  lookups_.clear();
   review_due_ = true;
 }
 
@@ -244,6 +254,7 @@ void SessionReplication::peer(const PeerEvent& event, Now now) {
       std::ranges::count(last->replicas, context_.config.name, &ReplicaInfo::primary) != 0)
     doubt_.replica_node_lost(event.node, now);
   replica_reports_.peer_down(event.node);
+  held_back_.receive(event.node, {});
   lookups_.clear();
   // The node with its replica may not have heard of its last term.
   if (context_.cluster.quorum().enabled()) context_.changed = true;
@@ -271,24 +282,43 @@ bool SessionReplication::look_up(const std::string& client_id) {
   bool possible = false;
   for (const auto& [node, report] : replica_reports_.reports()) {
     for (const ReplicaInfo& replica : report.replicas) {
-      if (replica.state < ReplicaInfo::State::promoting) continue;
-      const bool is_new = lookups_.begin(client_id, replica, now_);
-      if (is_new && node == context_.config.name) {
-        promotion_.want(node, client_id);
-      } else if (is_new && context_.cluster.has_feature(node, cluster::wire::feature_resume)) {
-        context_.send(node, replica_wire::SessionWanted{client_id});
-      }
-      possible = possible || !lookups_.is_absent(client_id, replica);
+      if (replica.state >= ReplicaInfo::State::promoting && may_have(node, replica, client_id))
+        possible = true;
     }
   }
   return possible;
+}
+
+bool SessionReplication::awaits_primary(const std::string& client_id) {
+  // A node that is alone must serve, and without cluster.dead_node_wills the wait would not end. A sink
+  // continues with a new lane.
+  if (replica_reports_.reports().size() < 2 || context_.config.dead_node_wills == Duration(0) ||
+      broker::is_lane(client_id))
+    return false;
+  bool possible = false;
+  for (const auto& [node, positions] : held_back_.all()) {
+    for (const LogPosition& position : positions)
+      possible = may_have(node, {.position = position}, client_id) || possible;
+  }
+  return possible;
+}
+
+bool SessionReplication::may_have(const std::string& node, const ReplicaInfo& replica,
+                                  const std::string& client_id) {
+  const bool is_new = lookups_.begin(client_id, replica, now_);
+  if (is_new && node == context_.config.name) {
+    receive(node, replica_wire::SessionWanted{client_id}, now_);
+  } else if (is_new && context_.cluster.has_feature(node, cluster::wire::feature_resume)) {
+    context_.send(node, replica_wire::SessionWanted{client_id});
+  }
+  return !lookups_.is_absent(client_id, replica);
 }
 
 bool SessionReplication::promote_replica(const std::string& primary, const std::string& client_id) {
   if (!replica_reports_.any_durable() || !told_ || (primary.empty() && told_->complete)) return false;
   const cluster::Cluster& cluster = context_.cluster;
   if (!client_id.empty()) look_up(client_id);
-  return replica_reports_.any_replica([&](const ReplicaInfo& replica) {
+  const bool follows = replica_reports_.any_replica([&](const ReplicaInfo& replica) {
     if (lookups_.is_absent(client_id, replica)) return false;
     // The primary may have got sessions before this node started, or while it was paused.
     const bool rows_unknown = failover_.incarnation_of(replica.primary) == 0 ||
@@ -309,6 +339,7 @@ bool SessionReplication::promote_replica(const std::string& primary, const std::
     }
     return true;
   });
+  return follows || (primary.empty() && awaits_primary(client_id));
 }
 
 bool SessionReplication::rows_are_missing() {
@@ -389,7 +420,12 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
       replica.exact = replica.exact && primary->start == replica.position;
       context_.changed = true;
     }
-    if (primary->settled && !primary->syncing && !replica.awaits_report) held_.erase(id);
+    // A node that is about to stop keeps the last replica of a journal: see HeldBackReplicas.
+    const bool departs = !moves_.accepts_offers() && !moves_.suspended();
+    const bool is_last = departs && !replica_reports_.any_replica([&](const ReplicaInfo& other) {
+      return other.primary == replica.primary && other.state == ReplicaInfo::State::streaming;
+    });
+    if (primary->settled && !primary->syncing && !replica.awaits_report && !is_last) held_.erase(id);
     return;
   }
   if (primary == nullptr && replica_reports_.is_outdated(replica) && failover_.is_fenced(replica.primary))
@@ -421,7 +457,9 @@ void SessionReplication::report() {
   report.broken_links = partitions_.known();
   replica_reports_.receive(context_.config.name, report);
   report.statuses = replica_reports_.statuses();
+  held_back_.announce();
   context_.broadcast(report);
+  if (held_back_.withdraw()) lookups_.clear();
 }
 
 void SessionReplication::tick(Now now) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "node/replication/failover_policy.hpp"
+#include "node/replication/held_back_replicas.hpp"
 #include "node/replication/partial_partitions.hpp"
 #include "node/replication/promotion.hpp"
 #include "node/replication/replica_comparisons.hpp"
@@ -89,7 +90,11 @@ class SessionReplication final : public ControlPart {
   void receive(const std::string& node, const replica_wire::Promote& f, Now now);
   void receive(const std::string& node, const replica_wire::SessionWanted& f, Now) {
     promotion_.want(node, f.client_id);
+    held_back_.want(node, f.client_id);
   }
+  void receive(const std::string& node, const replica_wire::HeldBack& f, Now);
+  void receive(const std::string& node, const replica_wire::PageOffer& f, Now) { held_.handle(node, f); }
+  void receive(const std::string& node, const replica_wire::PageReused& f, Now) { streams_.handle(node, f); }
   void receive(const std::string&, const replica_wire::SessionAbsent& f, Now) {
     lookups_.handle(f);
     review_due_ = true;
@@ -118,6 +123,9 @@ class SessionReplication final : public ControlPart {
   bool promote_replica(const std::string& primary, const std::string& client_id = {});
   /// Asks the nodes that promote replicas. True: one of those may have the session.
   bool look_up(const std::string& client_id);
+  /// The same for replicas that are held back.
+  bool awaits_primary(const std::string& client_id);
+  bool may_have(const std::string& node, const ReplicaInfo& replica, const std::string& client_id);
   bool rows_are_missing();
   std::vector<std::uint64_t> duplicate_ids() const;
   void watch_replicas(Now now);
@@ -133,6 +141,7 @@ class SessionReplication final : public ControlPart {
   Alarms& alarms_;
   ReplicationStreams streams_{context_};
   ReplicaStore held_{context_};
+  HeldBackReplicas held_back_{context_, held_};
   ReplicaReports replica_reports_{context_};
   FailoverPolicy failover_{context_};
   ReplicaDoubt doubt_{context_, failover_};
