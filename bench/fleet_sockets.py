@@ -16,6 +16,7 @@ HANDSHAKE_SECONDS = 60
 RETRY_SECONDS = 1
 MAX_HANDSHAKES = 200
 CONNACK = 2
+SERVER_BUSY = 0x89
 # A reset frees the local port at once.
 RESET_ON_CLOSE = struct.pack("ii", 1, 0)
 
@@ -157,6 +158,11 @@ class Pool:
         packets, client.unread = split_packets(client.unread + data)
         response = b""
         for kind, body in packets:
+            if kind == CONNACK and body[1] == SERVER_BUSY:
+                # The session is late, which says nothing about this node.
+                self.counts["told to retry"] += 1
+                self.close(client)
+                return self.connect(client, random.uniform(0, RETRY_SECONDS))
             if kind == CONNACK and body[1] != 0:
                 return self.fail(client)
             response += client.receive(kind, body)

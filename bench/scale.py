@@ -23,7 +23,8 @@ topic. Publishers offer {rate:,} QoS 1 messages of 100 bytes a second to random 
 offline device in {sample}, which connects at the end. A ledger compares every acknowledged message with the deliveries.
 Publishers skip messages while their in-flight windows are full, so the acknowledged rate can be below the offered one.
 A disconnected client reconnects to the node with the fewest connections and does not subscribe again; "no session"
-counts those that got a new session, into which the old one must be merged. Clients reach all nodes during the
+counts those that got a new session, into which the old one must be merged. One that is refused with 0x89 tries
+again within a second. Clients reach all nodes during the
 partition. A recovery lasts until all clients are connected and all nodes are ready and have a replica. Latency is from
 publish to delivery, and includes the 20 ms polling interval of the load processes. Memory is the private anonymous
 memory of the largest node at the end of the step."""
@@ -36,7 +37,7 @@ class ScaleRun:
 
     def run(self) -> None:
         self.fleet.start(self.options.nodes, self.options.clients)
-        self.report.table(*COLUMNS, "Memory, MB", "Load's CPU, cores")
+        self.report.table(*COLUMNS, "0x89", "Memory, MB", "Load's CPU, cores")
         self.populate()
         self.fleet.command("set_rates", self.options.rate, 0)
         self.steady("Before the faults")
@@ -68,6 +69,7 @@ class ScaleRun:
                 f"{counts['acknowledged'] / seconds:,.0f}",
                 " / ".join(f"{latency(counts, q) * 1e3:,.0f}" for q in (0.5, 0.99) if counts["delivered"]),
                 *(f"{counts[key]:,}" for key in ("refused", "duplicates", "disconnected", "not resumed")),
+                f"{counts['told to retry']:,}",
                 f"{memory / 1e6:,.0f}",
                 f"{(self.load_cpu() - cpu) / seconds:.2f}",
             )
@@ -108,7 +110,7 @@ class ScaleRun:
                 self.recover()
 
     def restart_all(self) -> None:
-        """In descending order of names, as the manual asks for."""
+        """In descending order of names."""
         for node in sorted(self.fleet.nodes, key=lambda node: node.name, reverse=True)[: self.options.restarts]:
             with self.step(f"Node {self.fleet.nodes.index(node) + 1} restarts and recovers"):
                 with self.fleet.separated([node]):
