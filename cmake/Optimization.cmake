@@ -47,7 +47,7 @@ function(meshmq_link_first program)
 endfunction()
 
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
-  meshmq_split_hot(node "(^|/)worker[^/]*$|^(forwarding|quotas|shared)/|^contract/envelope")
+  meshmq_split_hot(node "(^|/)worker[^/]*$|^(forwarding|quotas|segments|shared)/|^contract/envelope")
   meshmq_split_hot(cluster "^(forwarding|routing)/")
   meshmq_split_hot(mesh "^forward_socket")
   set(of_records "^actions/(field_template|record_values|sql_statement)|^catalog/corrections")

@@ -2,7 +2,7 @@
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 add_executable(meshmq_sim ${sources})
 target_include_directories(meshmq_sim PRIVATE ${CMAKE_SOURCE_DIR})
-target_link_libraries(meshmq_sim PRIVATE meshmq_node meshmq_segments)
+target_link_libraries(meshmq_sim PRIVATE meshmq_node)
 
 # meshmq_sim_test(NAME [SEEDS count] [OPTIONS ...] [FIXED seeds that once broke something...]); modes: docs/internals/testing.md.
 # Sanitizers make it twenty times slower: they see a twentieth of the seeds, and no fixed ones.

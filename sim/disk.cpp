@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "segments/segment_store.hpp"
+#include "node/segments/segment_store.hpp"
 
 namespace meshmq::sim {
 
@@ -14,9 +14,9 @@ bool is_of_journals(node::StoreArea area) {
 }
 
 bool may_be_left_out(const node::StoreChange& row, const node::StoreQuery& query) {
-  if (!query.receivers || !segments::is_packable(row.area, row.key)) return false;
+  if (!query.receivers || !node::segments::is_packable(row.area, row.key)) return false;
   std::vector<std::uint64_t> named;
-  segments::list_receivers(*row.value, named);
+  node::segments::list_receivers(*row.value, named);
   return !named.empty() && std::ranges::find_first_of(named, *query.receivers) == named.end();
 }
 
@@ -29,9 +29,10 @@ Disk::Disk(Scheduler& scheduler, Random& random) : scheduler_(scheduler), random
 Disk::~Disk() = default;
 
 void Disk::load_segments() {
-  constexpr segments::Limits small{.segment_bytes = 600, .rows_min = 2, .loose_rows = 4, .sparse_max = 1};
+  constexpr node::segments::Limits small{
+      .segment_bytes = 600, .rows_min = 2, .loose_rows = 4, .sparse_max = 1};
   const auto read_packed = [this](const node::StoreQuery& query) { return packed_.read(query); };
-  segments_ = segments::SegmentStore::load(read_packed, small).value();
+  segments_ = node::segments::SegmentStore::load(read_packed, small).value();
 }
 
 void Disk::restore(const Rows& rows) {

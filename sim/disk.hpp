@@ -10,10 +10,10 @@
 
 #include "base/random.hpp"
 #include "node/contract/store.hpp"
-#include "segments/memory_disk.hpp"
+#include "node/segments/memory_disk.hpp"
 #include "sim/scheduler.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 class SegmentStore;
 }
 
@@ -22,7 +22,7 @@ namespace meshmq::sim {
 /// Journals and replicas are stored twice: in segments, which serve the reads, and row by row, to check them.
 class Disk {
  public:
-  using Rows = segments::MemoryDisk::Rows;
+  using Rows = node::segments::MemoryDisk::Rows;
   using Done = std::function<void(node::StoreOutcome)>;
 
   Disk(Scheduler& scheduler, Random& random);
@@ -61,9 +61,9 @@ class Disk {
 
   Scheduler& scheduler_;
   Random& random_;
-  segments::MemoryDisk model_;
-  segments::MemoryDisk packed_;
-  std::unique_ptr<segments::SegmentStore> segments_;
+  node::segments::MemoryDisk model_;
+  node::segments::MemoryDisk packed_;
+  std::unique_ptr<node::segments::SegmentStore> segments_;
   std::deque<Pending> pending_;
   std::uint64_t processes_ = 0;  ///< that have died
   Micros delay_ = 1_ms;

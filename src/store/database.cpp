@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "node/segments/segment_store.hpp"
 #include "node/tables/quarantine_notes.hpp"
-#include "segments/segment_store.hpp"
 #include "store/rocks.hpp"
 
 namespace meshmq::store {
@@ -46,7 +46,7 @@ void restrict_permissions(const std::string& path) {
 }
 
 int newest_format(Contents contents) {
-  return contents == Contents::journal ? segments::format : format;
+  return contents == Contents::journal ? node::segments::format : format;
 }
 
 tl::unexpected<Error> too_new(const std::string& path, const std::string& what, Contents contents) {
@@ -245,10 +245,10 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
   return it->status().ok() ? Result<void>() : failure(it->status(), path_);
 }
 
-Result<segments::SegmentStore*> Database::journal() const {
+Result<node::segments::SegmentStore*> Database::journal() const {
   if (segments_) return segments_.get();
   auto loaded =
-      segments::SegmentStore::load([this](const node::StoreQuery& query) { return read_raw(query); });
+      node::segments::SegmentStore::load([this](const node::StoreQuery& query) { return read_raw(query); });
   if (!loaded) return tl::unexpected<Error>(std::move(loaded.error()));
   segments_ = std::move(*loaded);
   return segments_.get();
@@ -256,7 +256,7 @@ Result<segments::SegmentStore*> Database::journal() const {
 
 Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
   if (contents_ == Contents::tables) return read_raw(query);
-  return journal().and_then([&](segments::SegmentStore* rows) { return rows->read(query); });
+  return journal().and_then([&](node::segments::SegmentStore* rows) { return rows->read(query); });
 }
 
 Result<node::StorePage> Database::read_raw(const node::StoreQuery& query) const {
@@ -274,7 +274,7 @@ void Database::read(node::StoreQuery query, PageDone done) const {
   reader_.post([&rocks = *rocks_, state = std::make_shared<rocksdb::ManagedSnapshot>(rocks_->db.get()),
                 located = std::move(locations), keys = std::move(query), answer = std::move(done)] {
     const auto disk = [&](const node::StoreQuery& part) { return read_page(rocks, part, state->snapshot()); };
-    answer(segments::read_located(disk, keys, located));
+    answer(node::segments::read_located(disk, keys, located));
   });
 }
 
@@ -329,7 +329,8 @@ Result<void> Database::downgrade(std::uint64_t bytes_max) {
 
 Result<void> Database::restore_headers() {
   if (contents_ == Contents::tables) return {};
-  const auto headers = journal().and_then([](segments::SegmentStore* rows) { return rows->lost_headers(); });
+  const auto headers =
+      journal().and_then([](node::segments::SegmentStore* rows) { return rows->lost_headers(); });
   segments_.reset();
   return headers ? write_raw({&*headers, 1}, Sync::yes) : tl::unexpected<Error>(headers.error());
 }

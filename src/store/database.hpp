@@ -15,7 +15,7 @@
 #include "store/read_thread.hpp"
 #include "store/reclaimer.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 class SegmentStore;
 }
 
@@ -27,7 +27,7 @@ struct Rocks;
 /// the machine.
 enum class Sync : std::uint8_t { no, yes };
 
-/// The rows of a journal pass through a segments::SegmentStore.
+/// The rows of a journal pass through a node::segments::SegmentStore.
 enum class Contents : std::uint8_t { tables, journal };
 
 /// RocksDB in a directory of its own, with one column family for each area. Owned by one thread at a time.
@@ -77,7 +77,7 @@ class Database {
   Result<void> check(const std::string& node);
   Result<void> reopen();
   /// Loads the catalog of a journal if necessary.
-  Result<segments::SegmentStore*> journal() const;
+  Result<node::segments::SegmentStore*> journal() const;
   Result<node::StorePage> read_raw(const node::StoreQuery& query) const;
   Result<void> write_raw(std::span<const node::StoreBatch> batches, Sync sync);
   void confirm();
@@ -86,7 +86,8 @@ class Database {
   std::unique_ptr<Rocks> rocks_;        ///< null while reopening fails
   std::optional<Reclaimer> reclaimer_;  ///< of rocks_
   Contents contents_ = Contents::tables;
-  mutable std::unique_ptr<segments::SegmentStore> segments_;  ///< null until needed, and after a failed write
+  mutable std::unique_ptr<node::segments::SegmentStore>
+      segments_;  ///< null until needed, and after a failed write
   std::string owner_;
   Confirmed confirmed_;
   bool write_failed_ = false;  ///< the database must be reopened before the next write

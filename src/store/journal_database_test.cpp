@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <future>
 
-#include "segments/layout.hpp"
+#include "node/segments/layout.hpp"
 #include "store/database.hpp"
 
 namespace meshmq::store {
@@ -16,7 +16,7 @@ class JournalDatabase : public ::testing::Test {
  protected:
   JournalDatabase() {
     for (std::uint64_t row = 0; row < 100; ++row) {
-      query.keys.push_back(segments::Series{query.area, "\5"}.key(row));
+      query.keys.push_back(node::segments::Series{query.area, "\5"}.key(row));
       rows.push_back({query.area, query.keys.back(), std::string(100, 'x')});
     }
     EXPECT_TRUE(open()->write({&rows, 1}, Sync::no));

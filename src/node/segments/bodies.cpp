@@ -1,14 +1,14 @@
-#include "segments/bodies.hpp"
+#include "node/segments/bodies.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/hash.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 Result<void> Bodies::fetch_own(const ReadDisk& disk, std::span<const Location> locations) {
-  node::StoreQuery query{body_area};
+  StoreQuery query{body_area};
   for (const Location location : locations) {
     if (location.segment != 0 && bodies_.try_emplace(location.segment).second)
       query.keys.push_back(body_key(location.segment));
@@ -17,7 +17,7 @@ Result<void> Bodies::fetch_own(const ReadDisk& disk, std::span<const Location> l
   std::ranges::sort(query.keys);
   auto page = disk(query);
   if (!page) return tl::unexpected<Error>(page.error());
-  for (node::StoreChange& row : page->rows) {
+  for (StoreChange& row : page->rows) {
     Body& body = bodies_[number_of(row.key)];
     body.bytes = std::move(row.value).value_or("");
     body.slots = decode_body(body.bytes);
@@ -70,4 +70,4 @@ Location Originals::find(std::string_view message_row) const {
   return {};
 }
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

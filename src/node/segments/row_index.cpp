@@ -1,8 +1,8 @@
-#include "segments/row_index.hpp"
+#include "node/segments/row_index.hpp"
 
 #include <algorithm>
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 std::vector<RowIndex::Entry>::iterator RowIndex::Block::position(std::uint64_t offset) {
   if (entries.empty() || entries.back().offset() < offset) return entries.end();
@@ -62,4 +62,4 @@ std::optional<Place> RowIndex::take(std::uint64_t row) {
   return place;
 }
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

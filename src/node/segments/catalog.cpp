@@ -1,13 +1,11 @@
-#include "segments/catalog.hpp"
+#include "node/segments/catalog.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/bytes.hpp"
 
-namespace meshmq::segments {
-
-using node::StoreArea;
+namespace meshmq::node::segments {
 
 // ---------------------------------------------------------------- loading
 
@@ -22,7 +20,7 @@ Result<void> Catalog::load(const ReadDisk& disk) {
   for (const Segment& segment : segments_) {
     if (const auto loan = loans_.find(segment.id); loan != loans_.end()) loan->second.has_header = true;
   }
-  node::StoreQuery rest{
+  StoreQuery rest{
       .area = StoreArea::replicas, .to = std::string(sizeof(std::uint64_t) + 1, '\xFF'), .bytes_max = 1};
   for (;;) {
     const auto first = disk(rest);
@@ -39,7 +37,7 @@ Result<void> Catalog::load_headers(const ReadDisk& disk, StoreArea area) {
   std::optional<Header> header;
   SegmentId id = 0;
   bool readable = true;
-  auto read = scan(disk, header_range(area), [&](const node::StoreChange& row) {
+  auto read = scan(disk, header_range(area), [&](const StoreChange& row) {
     const bool is_mask = is_mask_key(row.key);
     const SegmentId owner =
         number_of(std::string_view(row.key).substr(0, row.key.size() - (is_mask ? 1 : 0)));
@@ -55,8 +53,8 @@ Result<void> Catalog::load_headers(const ReadDisk& disk, StoreArea area) {
   return read;
 }
 
-Result<void> Catalog::load_loose(const ReadDisk& disk, node::StoreQuery range) {
-  return scan(disk, std::move(range), [this](const node::StoreChange& row) {
+Result<void> Catalog::load_loose(const ReadDisk& disk, StoreQuery range) {
+  return scan(disk, std::move(range), [this](const StoreChange& row) {
     if (!is_packable(row.area, row.key)) return;
     SeriesRows& rows = series_of(row.area, row.key).second;
     // Only a repair leaves two versions of a row.
@@ -127,7 +125,7 @@ void Catalog::note_if_sparse(Handle handle) {
   if (3 * segment.live_weight < segment.weight) sparse_[segment.id] = handle;
 }
 
-void Catalog::settle(node::StoreBatch& changes) {
+void Catalog::settle(StoreBatch& changes) {
   for (const Handle handle : std::exchange(changed_, {})) {
     Segment& segment = segments_[handle];
     if (segment.live == 0) {
@@ -147,7 +145,7 @@ void Catalog::settle(node::StoreBatch& changes) {
   free_ = std::vector<Handle>();
 }
 
-void Catalog::erase(Handle handle, node::StoreBatch& changes) {
+void Catalog::erase(Handle handle, StoreBatch& changes) {
   const Segment segment = std::exchange(segments_[handle], {});
   free_.push_back(handle);
   sparse_.erase(segment.id);
@@ -166,4 +164,4 @@ void Catalog::erase(Handle handle, node::StoreBatch& changes) {
   }
 }
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

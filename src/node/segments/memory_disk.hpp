@@ -7,13 +7,13 @@
 
 #include "node/contract/store.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 struct MemoryDisk {
-  using Rows = std::map<std::pair<node::StoreArea, std::string>, std::string>;
+  using Rows = std::map<std::pair<StoreArea, std::string>, std::string>;
 
-  void write(const node::StoreBatch& batch) {
-    for (const node::StoreChange& change : batch) {
+  void write(const StoreBatch& batch) {
+    for (const StoreChange& change : batch) {
       if (change.value) {
         rows[{change.area, change.key}] = *change.value;
       } else {
@@ -21,8 +21,8 @@ struct MemoryDisk {
       }
     }
   }
-  node::StorePage read(const node::StoreQuery& query) const {
-    node::StorePage page;
+  StorePage read(const StoreQuery& query) const {
+    StorePage page;
     for (const std::string& key : query.keys) {
       const auto row = rows.find({query.area, key});
       page.rows.push_back({query.area, key, row == rows.end() ? std::nullopt : std::optional(row->second)});
@@ -41,4 +41,4 @@ struct MemoryDisk {
   Rows rows;
 };
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

@@ -12,11 +12,11 @@
 #include "node/contract/store.hpp"
 #include "node/tables/quarantine_notes.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 using SegmentId = std::uint64_t;
 /// Reads the keys and values that the database really has.
-using ReadDisk = std::function<Result<node::StorePage>(const node::StoreQuery&)>;
+using ReadDisk = std::function<Result<StorePage>(const StoreQuery&)>;
 
 /// The `format` of a database that has segments. Earlier versions refuse it.
 inline constexpr int format = 3;
@@ -25,7 +25,7 @@ inline constexpr std::size_t slots_max = 64;
 
 /// The rows of one kind in one journal or replica. Their keys are `prefix` and a u64 number.
 struct Series {
-  node::StoreArea area = node::StoreArea::journal;
+  StoreArea area = StoreArea::journal;
   std::string prefix;
 
   std::string key(std::uint64_t row) const;
@@ -33,11 +33,11 @@ struct Series {
   auto operator<=>(const Series&) const = default;
 };
 /// Whether such a row may be in a segment: messages, inbound QoS 2 records and hints.
-bool is_packable(node::StoreArea area, std::string_view key);
+bool is_packable(StoreArea area, std::string_view key);
 /// The last eight bytes of a key.
 std::uint64_t number_of(std::string_view key);
 /// All packable keys of the journal, or of the replica whose keys begin with `replica`.
-node::StoreQuery packable_range(node::StoreArea area, std::string_view replica = {});
+StoreQuery packable_range(StoreArea area, std::string_view replica = {});
 
 /// A row's size in units of 64 bytes, from 1 to `weight_max`.
 std::uint8_t weight_of(std::size_t bytes);
@@ -77,15 +77,15 @@ std::vector<Slot> decode_body(std::string_view body);
 std::string_view header_in_body(std::string_view body);
 
 /// Bodies have ascending keys in a column family of their own, so compactions rarely rewrite them.
-inline constexpr node::StoreArea body_area = node::about_store;
+inline constexpr StoreArea body_area = about_store;
 std::string body_key(SegmentId id);
-node::StoreQuery body_range();
+StoreQuery body_range();
 /// Headers and masks are in the journal's area, behind all its rows.
 inline constexpr std::string_view end_of_journal = "\xF0";
-std::string header_key(node::StoreArea of, SegmentId id);
-std::string mask_key(node::StoreArea of, SegmentId id);
+std::string header_key(StoreArea of, SegmentId id);
+std::string mask_key(StoreArea of, SegmentId id);
 bool is_mask_key(std::string_view key);
-node::StoreQuery header_range(node::StoreArea of);
+StoreQuery header_range(StoreArea of);
 
 /// Appends the sessions that the value of a message row names.
 void list_receivers(std::string_view message_row, std::vector<std::uint64_t>& sessions);
@@ -94,7 +94,7 @@ std::uint64_t first_receiver(std::string_view message_row);
 std::string_view invariant_part(std::string_view message_row);
 
 /// Visits a whole range, page by page.
-Result<void> scan(const ReadDisk& disk, node::StoreQuery range,
-                  const std::function<void(const node::StoreChange&)>& visit);
+Result<void> scan(const ReadDisk& disk, StoreQuery range,
+                  const std::function<void(const StoreChange&)>& visit);
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

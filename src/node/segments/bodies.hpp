@@ -8,9 +8,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "segments/layout.hpp"
+#include "node/segments/layout.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 /// Lives for one read or write. A value is missing only if a repair has lost its segment.
 class Bodies {
@@ -54,4 +54,4 @@ class Originals {
   std::size_t idle_batches_ = 0;
 };
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

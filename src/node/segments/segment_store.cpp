@@ -1,4 +1,4 @@
-#include "segments/segment_store.hpp"
+#include "node/segments/segment_store.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -6,17 +6,13 @@
 #include <unordered_set>
 #include <utility>
 
-namespace meshmq::segments {
-
-using node::StoreArea;
-using node::StoreBatch;
-using node::StoreChange;
+namespace meshmq::node::segments {
 
 namespace {
 
 /// Journal formats 1 and 2 both have the number 1 here.
 StoreChange format_row(bool has_segments) {
-  return {node::about_store, "format", std::to_string(has_segments ? format : 1)};
+  return {about_store, "format", std::to_string(has_segments ? format : 1)};
 }
 
 }  // namespace
@@ -56,7 +52,7 @@ Result<StoreBatch> SegmentStore::live_rows(Handle handle) {
   if (!stored) return tl::unexpected<Error>(stored.error());
   const std::optional<Header> header = decode_header(stored->rows.front().value.value_or(""));
   if (!header) return fail(Errc::malformed, "the session store has lost the header of a segment");
-  node::StoreQuery query{segment.area};
+  StoreQuery query{segment.area};
   for (std::size_t slot = 0; slot < header->rows.size(); ++slot) {
     if ((segment.live >> slot & 1) != 0) query.keys.push_back(header->series.key(header->rows[slot].number));
   }
@@ -87,7 +83,7 @@ void SegmentStore::take_loose(const Series& series, SeriesRows& known, StoreBatc
     large += place->weight == weight_max ? 1 : 0;
   }
   if (!is_enough()) return known.loose.assign(numbers.begin(), numbers.end());
-  node::StoreQuery query{series.area};
+  StoreQuery query{series.area};
   for (const std::uint64_t number : numbers) query.keys.push_back(series.key(number));
   if (auto page = disk_(query)) std::ranges::move(page->rows, std::back_inserter(rows));
 }
@@ -136,4 +132,4 @@ Result<StoreBatch> SegmentStore::lost_headers() const {
   return changes;
 }
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

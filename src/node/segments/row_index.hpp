@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 /// Names a segment in memory; see Catalog.
 using Handle = std::uint32_t;
@@ -84,4 +84,4 @@ class RowIndex {
   std::pair<const std::uint64_t, Block>* last_ = nullptr;  ///< most rows are near the previous one
 };
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

@@ -1,4 +1,4 @@
-#include "segments/layout.hpp"
+#include "node/segments/layout.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,10 +6,9 @@
 #include "base/bytes.hpp"
 #include "broker/journal/journal_rows.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 using broker::RowKind;
-using node::StoreArea;
 
 namespace {
 
@@ -44,7 +43,7 @@ std::uint64_t number_of(std::string_view key) {
   return ByteReader(key.substr(key.size() - std::min(key.size(), number_bytes))).u64();
 }
 
-node::StoreQuery packable_range(StoreArea area, std::string_view replica) {
+StoreQuery packable_range(StoreArea area, std::string_view replica) {
   return {area, std::string(replica) + static_cast<char>(RowKind::message),
           std::string(replica) + static_cast<char>(RowKind::position)};
 }
@@ -53,7 +52,7 @@ std::string body_key(SegmentId id) {
   return numbered("s", id);
 }
 
-node::StoreQuery body_range() {
+StoreQuery body_range() {
   return {body_area, body_key(0), body_key(UINT64_MAX)};
 }
 
@@ -69,16 +68,16 @@ bool is_mask_key(std::string_view key) {
   return key.size() == 2 + number_bytes + 1;
 }
 
-node::StoreQuery header_range(StoreArea of) {
+StoreQuery header_range(StoreArea of) {
   return {StoreArea::journal, header_key(of, 0), header_key(of, UINT64_MAX)};
 }
 
-Result<void> scan(const ReadDisk& disk, node::StoreQuery range,
-                  const std::function<void(const node::StoreChange&)>& visit) {
+Result<void> scan(const ReadDisk& disk, StoreQuery range,
+                  const std::function<void(const StoreChange&)>& visit) {
   for (;;) {
     const auto page = disk(range);
     if (!page) return tl::unexpected<Error>(page.error());
-    for (const node::StoreChange& row : page->rows) visit(row);
+    for (const StoreChange& row : page->rows) visit(row);
     if (!page->more) return {};
     range.from = page->next_key();
   }
@@ -204,4 +203,4 @@ std::string_view invariant_part(std::string_view message_row) {
   return r.rest();
 }
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

@@ -1,14 +1,10 @@
-#include "segments/row_reader.hpp"
+#include "node/segments/row_reader.hpp"
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
-namespace meshmq::segments {
-
-using node::StoreChange;
-using node::StorePage;
-using node::StoreQuery;
+namespace meshmq::node::segments {
 
 namespace {
 
@@ -34,7 +30,7 @@ StorePage merge_pages(StorePage packed, StorePage loose) {
 }
 
 /// Reads the value of each row from its location.
-Result<void> fill(const ReadDisk& disk, std::span<const Location> locations, node::StoreBatch& rows,
+Result<void> fill(const ReadDisk& disk, std::span<const Location> locations, StoreBatch& rows,
                   Originals* originals) {
   // Each of these rows may be in another segment.
   constexpr std::size_t portion_rows = 1024;
@@ -142,7 +138,7 @@ Result<StorePage> RowReader::read_page(StoreQuery& query, std::span<const Segmen
   if (listing.page.more) same_range.to = query.from = listing.page.next_key();
   auto loose = disk_(same_range);
   if (!loose) return loose;
-  node::StoreBatch& rows = listing.page.rows;
+  StoreBatch& rows = listing.page.rows;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (loose->more && loose->rows.back().key < rows[i].key) listing.locations[i] = {};
     if (query.keys_only && listing.locations[i].segment != 0) rows[i].value.emplace();
@@ -156,7 +152,7 @@ Result<StorePage> RowReader::read_page(StoreQuery& query, std::span<const Segmen
 }
 
 Result<StorePage> RowReader::read_range(StoreQuery query) {
-  if (query.area == node::StoreArea::journal && query.to > end_of_journal) query.to = end_of_journal;
+  if (query.area == StoreArea::journal && query.to > end_of_journal) query.to = end_of_journal;
   const auto skipped = select(query);
   if (!skipped) return tl::unexpected<Error>(skipped.error());
   for (;;) {
@@ -165,4 +161,4 @@ Result<StorePage> RowReader::read_range(StoreQuery query) {
   }
 }
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

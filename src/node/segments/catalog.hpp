@@ -7,10 +7,10 @@
 #include <unordered_map>
 #include <vector>
 
-#include "segments/layout.hpp"
-#include "segments/row_index.hpp"
+#include "node/segments/layout.hpp"
+#include "node/segments/row_index.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 struct Segment {
   SegmentId id = 0;        ///< 0: the handle is free
@@ -18,7 +18,7 @@ struct Segment {
   std::uint32_t bytes = 0;
   std::uint16_t weight = 0;
   std::uint16_t live_weight = 0;
-  node::StoreArea area = node::StoreArea::journal;
+  StoreArea area = StoreArea::journal;
   bool has_mask = false;  ///< on disk
   bool changed = false;   ///< since the last Catalog::settle()
 };
@@ -39,7 +39,7 @@ class Catalog {
 
   AllSeries& series() { return series_; }
   /// The series of a packable key, which is created if necessary.
-  AllSeries::value_type& series_of(node::StoreArea area, std::string_view key);
+  AllSeries::value_type& series_of(StoreArea area, std::string_view key);
   /// By handle.
   const std::deque<Segment>& segments() const { return segments_; }
   bool has_segments() const { return free_.size() + 1 < segments_.size(); }
@@ -57,7 +57,7 @@ class Catalog {
   /// The same for a row that is about to be added again.
   std::optional<Place> replace(SeriesRows& rows, std::uint64_t row);
   /// Appends what records the removals: masks, and the deletion of segments that have no live row.
-  void settle(node::StoreBatch& changes);
+  void settle(StoreBatch& changes);
 
  private:
   /// A body outlives its header while other segments refer to it.
@@ -66,12 +66,12 @@ class Catalog {
     bool has_header = true;
   };
 
-  Result<void> load_headers(const ReadDisk& disk, node::StoreArea area);
-  Result<void> load_loose(const ReadDisk& disk, node::StoreQuery range);
+  Result<void> load_headers(const ReadDisk& disk, StoreArea area);
+  Result<void> load_loose(const ReadDisk& disk, StoreQuery range);
   std::optional<Place> vacate(std::optional<Place> place);
   void note_change(Handle handle);
   void note_if_sparse(Handle handle);
-  void erase(Handle handle, node::StoreBatch& changes);
+  void erase(Handle handle, StoreBatch& changes);
 
   AllSeries series_;
   AllSeries::value_type* last_series_ = nullptr;
@@ -84,4 +84,4 @@ class Catalog {
   SegmentId last_id_ = 0;
 };
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

@@ -5,10 +5,10 @@
 #include <span>
 #include <vector>
 
-#include "segments/bodies.hpp"
-#include "segments/catalog.hpp"
+#include "node/segments/bodies.hpp"
+#include "node/segments/catalog.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 /// Not configurable; tests and the simulator lower these values.
 struct Limits {
@@ -29,8 +29,8 @@ class Packer {
       : disk_(disk), catalog_(catalog), originals_(originals), limits_(limits) {}
 
   /// The change must outlive this object. A key may come only once.
-  void add(const node::StoreChange& change);
-  node::StoreBatch finish();
+  void add(const StoreChange& change);
+  StoreBatch finish();
 
  private:
   struct NewRow {
@@ -52,7 +52,7 @@ class Packer {
   const Limits& limits_;
   std::map<const SeriesRows*, std::vector<NewRow>> new_rows_;
   Bodies lenders_;
-  node::StoreBatch changes_;
+  StoreBatch changes_;
 };
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

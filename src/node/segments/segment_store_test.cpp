@@ -1,4 +1,4 @@
-#include "segments/segment_store.hpp"
+#include "node/segments/segment_store.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,15 +7,10 @@
 
 #include "base/random.hpp"
 #include "broker/journal/journal_rows.hpp"
-#include "segments/memory_disk.hpp"
+#include "node/segments/memory_disk.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 namespace {
-
-using node::StoreArea;
-using node::StoreBatch;
-using node::StoreChange;
-using node::StoreQuery;
 
 constexpr StoreArea own = StoreArea::journal;
 constexpr StoreArea replica = StoreArea::replicas;
@@ -73,7 +68,7 @@ class Segments : public ::testing::Test {
     for (const auto& [key, value] : disk.rows) bytes += value.size();
     return bytes;
   }
-  std::string& stored_format() { return disk.rows[{node::about_store, "format"}]; }
+  std::string& stored_format() { return disk.rows[{about_store, "format"}]; }
 
   Limits limits{.loose_rows = 20, .sparse_max = 2};
   MemoryDisk disk;
@@ -156,7 +151,7 @@ TEST_F(Segments, BothConversionsSurviveARestartAfterEveryStep) {
     ASSERT_TRUE(equals_model());
   }
   EXPECT_GT(steps, 1);
-  model.rows[{node::about_store, "format"}] = "1";
+  model.rows[{about_store, "format"}] = "1";
   EXPECT_TRUE(disk.rows == model.rows);
 }
 
@@ -222,4 +217,4 @@ TEST_F(Segments, RandomChangesReadBackAndLeaveNothing) {
 }
 
 }  // namespace
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

@@ -1,11 +1,11 @@
-#include "segments/packer.hpp"
+#include "node/segments/packer.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/assert.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 namespace {
 
@@ -20,7 +20,7 @@ bool is_large(std::string_view value) {
 
 }  // namespace
 
-void Packer::add(const node::StoreChange& change) {
+void Packer::add(const StoreChange& change) {
   if (!is_packable(change.area, change.key)) return changes_.push_back(change);
   SeriesRows& rows = catalog_.series_of(change.area, change.key).second;
   const std::uint64_t number = number_of(change.key);
@@ -32,7 +32,7 @@ void Packer::add(const node::StoreChange& change) {
   if (was_loose) changes_.push_back(change);
 }
 
-node::StoreBatch Packer::finish() {
+StoreBatch Packer::finish() {
   for (auto& [series, known] : catalog_.series()) {
     const auto rows = new_rows_.find(&known);
     if (rows == new_rows_.end()) continue;
@@ -90,15 +90,14 @@ void Packer::write_segment(const Series& series, std::span<const NewRow> rows) {
     slots.push_back(messages && !originals_.empty() ? slot_for(row.value) : Slot{row.value});
     if (slots.back().lender.segment != 0) header.lenders.push_back(slots.back().lender.segment);
     // Only a promotion looks for the messages of certain sessions.
-    if (messages && series.area == node::StoreArea::replicas) list_receivers(row.value, receivers);
+    if (messages && series.area == StoreArea::replicas) list_receivers(row.value, receivers);
     if (row.was_loose) changes_.push_back({series.area, series.key(row.number)});
   }
   sort_uniquely(header.lenders);
   sort_uniquely(receivers);
   const SegmentId id = catalog_.next_id();
   catalog_.add(id, header);
-  changes_.push_back(
-      {node::StoreArea::journal, header_key(series.area, id), encode_header(header, receivers)});
+  changes_.push_back({StoreArea::journal, header_key(series.area, id), encode_header(header, receivers)});
   changes_.push_back({body_area, body_key(id), encode_body(header, slots)});
 }
 
@@ -121,4 +120,4 @@ Slot Packer::slot_for(std::string_view message_row) const {
   return {message_row.substr(0, message_row.size() - same.size()), location, same.size()};
 }
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

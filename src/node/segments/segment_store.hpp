@@ -4,12 +4,12 @@
 #include <cstdint>
 #include <memory>
 
-#include "segments/packer.hpp"
-#include "segments/row_reader.hpp"
+#include "node/segments/packer.hpp"
+#include "node/segments/row_reader.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
-/// It stands between node::JournalPort and a key-value database, whose cost is mostly per key. It does no
+/// It stands between JournalPort and a key-value database, whose cost is mostly per key. It does no
 /// I/O itself: each batch that it returns must be written atomically before the next call. If that fails,
 /// the object is ahead of the disk, and must be replaced. Thread rule: one owner.
 class SegmentStore {
@@ -17,24 +17,24 @@ class SegmentStore {
   static Result<std::unique_ptr<SegmentStore>> load(ReadDisk disk, const Limits& limits = {});
 
   /// What to write instead of `rows`, in which no key may come twice.
-  node::StoreBatch pack(const node::StoreBatch& rows);
-  Result<node::StorePage> read(const node::StoreQuery& query) { return reader_.read(query); }
+  StoreBatch pack(const StoreBatch& rows);
+  Result<StorePage> read(const StoreQuery& query) { return reader_.read(query); }
   /// The first half of read() for a query with keys; read_located() is the second.
-  std::vector<Location> locate(const node::StoreQuery& query) { return reader_.locate(query); }
+  std::vector<Location> locate(const StoreQuery& query) { return reader_.locate(query); }
 
   /// The size of the live rows in segments, roughly.
   std::uint64_t packed_bytes() const;
   /// One step back to a key for each row, which earlier versions read. Empty: that is complete.
-  Result<node::StoreBatch> unpack();
+  Result<StoreBatch> unpack();
   /// After a repair: the headers that it has lost, from their bodies. This object must then be replaced.
-  Result<node::StoreBatch> lost_headers() const;
+  Result<StoreBatch> lost_headers() const;
 
  private:
   SegmentStore(ReadDisk disk, const Limits& limits) : disk_(std::move(disk)), limits_(limits) {}
 
-  Result<node::StoreBatch> live_rows(Handle handle);
-  void take_sparse(std::size_t count, node::StoreBatch& rows);
-  void take_loose(const Series& series, SeriesRows& known, node::StoreBatch& rows);
+  Result<StoreBatch> live_rows(Handle handle);
+  void take_sparse(std::size_t count, StoreBatch& rows);
+  void take_loose(const Series& series, SeriesRows& known, StoreBatch& rows);
 
   const ReadDisk disk_;
   const Limits limits_;
@@ -45,4 +45,4 @@ class SegmentStore {
   Handle unpacked_ = 0;  ///< the segments below are gone
 };
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

@@ -5,14 +5,14 @@
 #include <memory>
 #include <vector>
 
-#include "segments/bodies.hpp"
-#include "segments/catalog.hpp"
+#include "node/segments/bodies.hpp"
+#include "node/segments/catalog.hpp"
 
-namespace meshmq::segments {
+namespace meshmq::node::segments {
 
 /// Completes RowReader::locate(), on any thread. `disk` must show the database as it was at that time.
-Result<node::StorePage> read_located(const ReadDisk& disk, const node::StoreQuery& query,
-                                     std::span<const Location> locations);
+Result<StorePage> read_located(const ReadDisk& disk, const StoreQuery& query,
+                               std::span<const Location> locations);
 
 /// Thread rule: one owner.
 class RowReader {
@@ -20,14 +20,14 @@ class RowReader {
   RowReader(const ReadDisk& disk, Catalog& catalog, Originals& originals)
       : disk_(disk), catalog_(catalog), originals_(originals) {}
 
-  Result<node::StorePage> read(const node::StoreQuery& query);
+  Result<StorePage> read(const StoreQuery& query);
   /// A location for each key; none for a row that is in no segment.
-  std::vector<Location> locate(const node::StoreQuery& query);
+  std::vector<Location> locate(const StoreQuery& query);
 
  private:
   /// The rows of a page, still without their values. Those under their own keys have no location.
   struct Listing {
-    node::StorePage page;
+    StorePage page;
     std::vector<Location> locations;
   };
   /// The segments that have nothing for StoreQuery::receivers. It serves all pages of a scan.
@@ -36,10 +36,10 @@ class RowReader {
     std::vector<SegmentId> skipped{};  ///< by handle, since a handle may get another segment
   };
 
-  Result<node::StorePage> read_range(node::StoreQuery query);
-  Result<node::StorePage> read_page(node::StoreQuery& query, std::span<const SegmentId> skipped);
-  Result<std::span<const SegmentId>> select(const node::StoreQuery& query);
-  Listing list(const node::StoreQuery& query, std::span<const SegmentId> skipped) const;
+  Result<StorePage> read_range(StoreQuery query);
+  Result<StorePage> read_page(StoreQuery& query, std::span<const SegmentId> skipped);
+  Result<std::span<const SegmentId>> select(const StoreQuery& query);
+  Listing list(const StoreQuery& query, std::span<const SegmentId> skipped) const;
 
   const ReadDisk& disk_;
   Catalog& catalog_;
@@ -47,4 +47,4 @@ class RowReader {
   std::deque<Selection> selections_;
 };
 
-}  // namespace meshmq::segments
+}  // namespace meshmq::node::segments

@@ -1,4 +1,0 @@
-meshmq_module(
-  NAME segments
-  LAYER 4
-  DEPS base broker node)
