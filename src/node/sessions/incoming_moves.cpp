@@ -59,6 +59,7 @@ std::size_t IncomingMoves::claim_older(const std::string& client_id, const std::
   Claim claim;
   claim.stamp = context_.directory.row_of(client_id).stamp;
   claim.deadline = now.mono + MoveTimeouts::answer_wait;
+  claim.for_merge = true;
   for (const auto& [node, row] : older) ask_for_row(client_id, claim, node, row);
   const std::size_t asked = claim.asked.size();
   if (asked > 0) claims_.emplace(client_id, std::move(claim));
@@ -202,6 +203,7 @@ void IncomingMoves::handle(const std::string& node, const wire::Image& f, Now no
   Claim& claim = it->second;
   claim.asked.at(f.request).snapshot += f.bytes;
   if (!f.last) return;
+  if (std::exchange(claim.for_merge, false)) ++merged_count_;
   claim.received.emplace_back(f.request, std::move(claim.asked.extract(f.request).mapped()));
   advance(it, now);
 }

@@ -55,6 +55,8 @@ class IncomingMoves {
   /// See wire::Behind.
   void renew_stamp(const std::string& client_id, Now now);
 
+  /// How often claim_older() has found a session. A row may be withdrawn while it is claimed.
+  std::uint64_t merged_count() const { return merged_count_; }
   bool contains(const std::string& client_id) const { return claims_.contains(client_id); }
   /// A request is unanswered: a session may be on its way here.
   bool asking() const {
@@ -80,6 +82,7 @@ class IncomingMoves {
     RowStamp stamp;  ///< of the newest CONNECT
     TimePoint deadline{};
     bool clean_start = false;
+    bool for_merge = false;
     bool for_client = false;  ///< which may have given up since
     /// A node that may have the session is unreachable, or did not answer.
     bool left_behind = false;
@@ -147,6 +150,7 @@ class IncomingMoves {
 
   MoveContext& context_;
   Claims claims_;
+  std::uint64_t merged_count_ = 0;
   std::unordered_map<RequestId, std::string> requests_;  ///< client ids
   std::map<RequestId, std::string> backlogs_;            ///< client ids for which a worker has staged pages
   std::map<Claimant, std::string> claimants_;            ///< client ids

@@ -43,7 +43,6 @@ bool Merges::claim_duplicates(const std::string& client_id, Now now) {
   }
   if (const std::size_t asked = context_.incoming.claim_older(client_id, older, now); asked > 0) {
     claimed_.push_back(client_id);
-    ++merged_count_;
     context_.log.info("Client '{}' has an older session on {} nodes: merging it", client_id, asked);
   }
   return true;

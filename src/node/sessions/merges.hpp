@@ -32,8 +32,6 @@ class Merges {
                              Now now);
   void end_promotion(Now now);
 
-  std::uint64_t merged_count() const { return merged_count_; }
-
  private:
   /// False: the session is moving; try again later.
   bool claim_duplicates(const std::string& client_id, Now now);
@@ -43,7 +41,6 @@ class Merges {
   std::vector<std::string> claimed_;  ///< client ids whose older sessions are being requested
   std::map<std::string, std::set<std::string>> unreachable_;  ///< client ids, by the node that is down
   std::vector<MoveId> promoted_;                              ///< sources in Arrivals, until end_promotion()
-  std::uint64_t merged_count_ = 0;
 };
 
 }  // namespace meshmq::node

@@ -128,7 +128,7 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   std::size_t session_count() const { return directory_.own_sessions().size(); }
   std::size_t leaving_count() const { return outgoing_.size(); }
   bool asking() const { return incoming_.asking(); }
-  std::uint64_t merged_count() const { return merges_.merged_count(); }
+  std::uint64_t merged_count() const { return incoming_.merged_count(); }
 
   void kick(const std::string& node, std::string_view client_id) {
     context_.send(node, wire::Kick{std::string(client_id)});
