@@ -30,7 +30,8 @@ COMPLETE = 'source "$1"; shift; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); "_$1"
 def helped(program, *words):
     """Options that --help names, of the subcommands too."""
     text = subprocess.run([program, *words, "--help"], capture_output=True, text=True, check=True).stdout
-    options = set(re.findall(r"(?<![\w-])--[a-z][a-z-]*", text))
+    without_examples = re.sub(r"(?m)^  meshmq_ctl .*", "", text)
+    options = set(re.findall(r"(?<![\w-])--[a-z][a-z-]*", without_examples))
     subcommands = re.findall(r"^  ([a-z-]+) ", text.partition("\nSubcommands:\n")[2], re.MULTILINE)
     return options.union(*(helped(program, word) for word in subcommands))
 

@@ -72,6 +72,7 @@ std::string overview() {
   --config FILE                Select a local node by its configuration file
   --data-dir DIR               Select a local node by its data directory
   --node NAME --cookie COOKIE  Select a node on any machine
+  --help                       Print this help
 
   meshmq_ctl --table clients list          Who is connected, and where
   meshmq_ctl --table clients refusals      Who was refused, and why

@@ -268,6 +268,8 @@ class FullDisk(SceneTest):
         filler = self.data / "filler"
         publisher = node.client("publisher")
         publisher.publish("t/before", "1", qos=1, retain=True)
+        # The session store would free its own reserve, if it wrote while the disk is full.
+        (self.data / "sessions" / "reserve").unlink(missing_ok=True)
         self.fill_up()
         # More than the log has claimed for itself already.
         pending = [publisher.start_publish(f"t/{n}", "x" * 100_000, qos=1, retain=True) for n in range(150)]
