@@ -94,7 +94,8 @@ def measure(programs: pathlib.Path, populate: Callable[[MeshNode], None]) -> lis
             stack.enter_context(node)
         for node in nodes[1:]:
             node.ctl("cluster", "join", nodes[0].name)
-        return fail_over(nodes, populate)
+        cells = fail_over(nodes, populate)
+    return cells
 
 
 def main() -> None:
