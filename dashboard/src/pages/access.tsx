@@ -74,9 +74,10 @@ function Backend({
       [t("access.pending"), count(backend.pending)],
       [t("access.onError"), t(`access.onError.${backend.on_error}`)],
     );
+  const title = outside ? backend.name : t("access.builtIn");
   return (
     <Card
-      title={place > 0 ? `${place}. ${backend.name}` : backend.name}
+      title={place > 0 ? `${place}. ${title}` : title}
       hint={
         <Tag dot tone={backend.state === "up" ? "good" : "bad"}>
           {t(`access.${backend.state}`)}
@@ -84,7 +85,9 @@ function Backend({
       }
     >
       <div className="stack">
-        <span className="hint">{outside ? <Name>{backend.server}</Name> : t("access.builtIn")}</span>
+        <span className="hint">
+          <Name>{outside ? backend.server : `auth.${backend.name}`}</Name>
+        </span>
         <Pairs items={items} />
         {downOn.length > 0 && <Note tone="bad">{t("access.downOn", { nodes: downOn.join(", ") })}</Note>}
         {backend.last_error_at > 0 && (
