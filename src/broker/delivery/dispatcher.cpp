@@ -15,7 +15,7 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
     if (observation_.topics.any()) observation_.topics.dropped(message->topic());
     return 0;
   }
-  if (!twice_.empty() && comes_again(*message)) [[unlikely]]
+  if ((!twice_.empty() || !message->sequenced()) && comes_again(*message)) [[unlikely]]
     return deliver_again(message, now);
   frames_.begin(*message, observation_.looks_at(*message, now), now);
   recent_.add(*message, now.mono);
@@ -51,7 +51,15 @@ void Dispatcher::expect_duplicates(const std::vector<std::uint64_t>& ids) {
 
 bool Dispatcher::comes_again(const mqtt::Message& message) {
   const auto it = twice_.find(message.id());
-  return it != twice_.end() && std::exchange(it->second, true);
+  if (it != twice_.end()) return std::exchange(it->second, true);
+  // A QoS 2 message that is routed again can overtake its announcement, which takes the control link.
+  if (message.sequenced() || message.qos() != mqtt::QoS::exactly_once ||
+      message.will() != mqtt::WillKind::none)
+    return false;
+  bool seen = false;
+  recent_.since(recent_.begin(), nullptr,
+                [&](const RecentMessages::Entry& entry) { seen |= entry.id == message.id(); });
+  return seen;
 }
 
 std::size_t Dispatcher::deliver_again(const mqtt::MessagePtr& message, Now now) {

@@ -34,6 +34,27 @@ TEST_F(LateMessages, ARepeatedOneReachesASessionOnlyIfItHasMovedInWithoutIt) {
   EXPECT_EQ(resumed(), "bc");
 }
 
+TEST_F(LateMessages, OneThatIsRoutedAgainUnannouncedReachesACleanSessionOnce) {
+  TestClient& client = h->connect("clean").subscribes("t", 0).ignores();
+  mqtt::MessageParts parts = letter("a");
+  parts.qos = mqtt::QoS::exactly_once;
+  h->delivers(parts);
+  parts.sequenced = false;
+  h->delivers(parts);
+  int packets = 0;
+  client.reads([&](const mqtt::Packet&) { ++packets; });
+  EXPECT_EQ(packets, 1);
+}
+
+TEST_F(LateMessages, ARestoredSessionTakesTheHintsOfThePromotedOneThatItAbsorbs) {
+  crash();
+  transfer().hold_for_restored(true, h->now);
+  transfer().hold_for_restored(false, h->now);
+  promote();
+  transfer().follow({0, "lost", mqtt::Message::make(letter("a"))}, h->now);
+  EXPECT_EQ(resumed(), "a");
+}
+
 TEST_F(LateMessages, HintsGoFirstHoweverLongAPromotionTakes) {
   start_other_node();
   promote();
