@@ -12,7 +12,7 @@ NameText check_name(std::string_view name) {
   return text_check::judge(name, text_check::inspect(name));
 }
 
-TopicText check_topic_text(std::string_view topic) {
+[[gnu::flatten]] TopicText check_topic_text(std::string_view topic) {
   return text_check::of_topic(topic);
 }
 

@@ -8,10 +8,6 @@
 namespace meshmq::topic {
 namespace {
 
-bool has_valid_size_and_text(std::string_view topic) {
-  return ShortString::is_name(topic) && is_valid_utf8(topic);
-}
-
 /// find_first_of() would call memchr() for every byte.
 bool has_wildcard_sign(std::string_view text) {
   return text.find('+') != std::string_view::npos || text.find('#') != std::string_view::npos;
@@ -33,7 +29,9 @@ bool is_valid_name(std::string_view name) {
 }
 
 bool is_valid_filter(std::string_view filter) {
-  if (!has_valid_size_and_text(filter)) return false;
+  const TopicText text = text_check::of_topic(filter);
+  if (!ShortString::is_name(filter) || text.name == NameText::bad_utf8) return false;
+  if (!text.has_wildcard) return true;
   for (std::size_t at = 0; at < filter.size(); ++at) {
     if (filter[at] == '#' && (at + 1 != filter.size() || !is_whole_level(filter, at))) return false;
     if (filter[at] == '+' && !is_whole_level(filter, at)) return false;

@@ -12,7 +12,11 @@ constexpr std::size_t first_filters_bytes_max = 8 * 1024 * 1024;
 }  // namespace
 
 void FirstFilters::add(std::string_view filter) {
-  if ((limit_ && filter >= *limit_) || !filters_.emplace(filter).second) return;
+  if (limit_ && filter >= *limit_) return;
+  // Both copies of the route table add it, and emplace() would allocate for the second one too.
+  const auto next = filters_.lower_bound(filter);
+  if (next != filters_.end() && *next == filter) return;
+  filters_.emplace_hint(next, filter);
   bytes_ += tree_node_bytes + filter.size();
   while (bytes_ > capacity_) {
     limit_ = std::move(filters_.extract(std::prev(filters_.end())).value());

@@ -65,7 +65,7 @@ void RouteTable::prefetch_rows(std::span<const std::string_view> filters) const 
 }
 
 void RouteTable::match(std::string_view topic, RouteMatch& out) const {
-  const auto take = [&](const Row& row) {
+  const auto take = [&](const Row& row) __attribute__((always_inline)) {
     out.slots.unite(sets_.get(row.slots));
     if (row.groups != 0) groups_.match(row.groups, live_, out);
   };

@@ -149,7 +149,7 @@ mqtt::MessagePtr RetainedStore::find(std::string_view topic) const {
 }
 
 Cursor<mqtt::MessagePtr> RetainedStore::scan(std::string_view filter, WallMillis now) const {
-  std::string first(filter.substr(0, filter.find_first_of("+#")));
+  std::string first(filter.substr(0, std::min(filter.find('+'), filter.find('#'))));
   if (first.ends_with('/')) first.pop_back();  // `a/#` matches `a` too
   return {[this, wanted = std::string(filter), now, next = std::move(first)](
               Budget& budget, const Cursor<mqtt::MessagePtr>::Visit& visit) mutable {
