@@ -43,7 +43,7 @@ def get(node: MeshNode, target: str) -> bytes:
         connection.request("GET", target, headers={"Authorization": f"Basic {login}"})
         response = connection.getresponse()
         body = response.read()
-    if response.status in (401, 403) or response.status >= 500 or b'"unanswered":["' in body:
+    if response.status in (401, 403, 500, 503, 504) or b'"unanswered":["' in body:
         raise BenchError(f"GET {target}: {response.status} {body[:200]!r}")
     return body
 

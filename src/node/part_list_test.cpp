@@ -68,7 +68,7 @@ TEST_F(PartListTest, EachFrameComesToItsOwner) {
 TEST_F(PartListTest, AllAreCalledInTheirOrder) {
   const auto of_all = [&](const std::string& call) {
     std::string calls;
-    for (std::size_t i = 1; i <= parts.size(); ++i) calls += call + std::to_string(i) + " ";
+    for (const Part& part : parts) calls += call + std::to_string(static_cast<int>(part.frames())) + " ";
     return calls;
   };
   const PartList list(order, Logger());

@@ -11,7 +11,7 @@ export const access = {
   async "shows the chain, and tries passwords"({ page, browser, hand, scene }) {
     hand.ctl(scene.ctl[0], "user", "add", "ann", "her-password");
     await browser.go("/access");
-    await page.getByRole("heading", { name: "1. mnesia" }).waitFor();
+    await page.getByRole("heading", { name: "1. Built-in database" }).waitFor();
     const http = page.locator(".backends .card").filter({ hasText: "2. http" });
     await http.getByText("Last error").waitFor();
     const attempt = async (username, password, outcome) => {

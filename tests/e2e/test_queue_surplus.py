@@ -53,6 +53,7 @@ class Surplus(SceneTest):
             for _ in range(30):
                 plant.publish_all("dead", [os.urandom(10_000) for _ in range(1000)], window=90)
             self.assertIn("free space", wait_alarm(node, "messages_evicted"))
+            node.kill()  # a graceful stop would need the disk
         finally:
             subprocess.run(["umount", "-l", data], check=False)
 

@@ -59,7 +59,7 @@ void Packer::group_by_receiver(std::span<NewRow> rows) {
 
 void Packer::write(const Series& series, SeriesRows& known, std::span<NewRow> rows) {
   // A large row gets a segment of its own, so that no small one keeps it on disk.
-  std::ranges::stable_partition(rows, [](const NewRow& row) { return is_large(row.value); });
+  std::stable_partition(rows.begin(), rows.end(), [](const NewRow& row) { return is_large(row.value); });
   const bool few = rows.size() < limits_.rows_min;
   while (!rows.empty() && !catalog_.is_full()) {
     const bool large = is_large(rows.front().value);
