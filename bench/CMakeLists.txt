@@ -55,7 +55,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_
                                            ${CMAKE_BINARY_DIR}/bin)
   add_test(NAME bench.hot_functions COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/hot_functions.py --bin
                                             ${CMAKE_BINARY_DIR}/bin --check)
-  set_tests_properties(bench.instructions bench.hot_functions PROPERTIES LABELS budget TIMEOUT 300)
+  set_tests_properties(bench.instructions bench.hot_functions PROPERTIES LABELS budget TIMEOUT 900)
 endif()
 
 find_package(benchmark QUIET)
