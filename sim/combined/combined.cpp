@@ -16,6 +16,8 @@ constexpr Micros settling_time_max = 100_s;
 
 Combined::Combined(std::uint64_t seed, const PlanRequest& request, bool verbose)
     : Scenario(seed, verbose), plan_(draw_plan(request, random_)) {
+  // A lane that is evacuated one record at a time would never catch up with its publishers.
+  if (plan_.faults == FaultKind::troubles && paging_.bulk.bytes < 1600) paging_.bulk = {6, 1600};
   for (std::size_t i = 0; i < plan_.nodes; ++i) {
     const node::Config named = next_node(3);
     node::Config& config = configs_[named.name] = plan_.config;
