@@ -217,10 +217,10 @@ TEST_F(Transfer, WhoMovesHereTwiceRemembersTheWholeTimeTwice) {
   EXPECT_EQ(a.receives(), lines("PUBLISH topic='t' id=1 qos=2 payload='1'"));
   a.acks(PacketType::pubrec, 1).acks(PacketType::pubcomp, 1).ignores();
   new_home.advance(std::chrono::seconds(15));
-  directly({.topic = "t", .payload = "1", .qos = mqtt::QoS::exactly_once, .id = 1});
+  directly({.topic = "t", .payload = "1", .qos = mqtt::QoS::exactly_once, .id = 1, .sequenced = true});
   EXPECT_EQ(a.receives(), "") << "it came by two ways";
   new_home.advance(std::chrono::seconds(46));
-  directly({.topic = "t", .payload = "1", .qos = mqtt::QoS::exactly_once, .id = 1});
+  directly({.topic = "t", .payload = "1", .qos = mqtt::QoS::exactly_once, .id = 1, .sequenced = true});
   EXPECT_EQ(a.receives(), lines("PUBLISH topic='t' id=2 qos=2 payload='1'"))
       << "nothing is remembered for ever";
 }
