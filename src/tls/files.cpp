@@ -116,7 +116,7 @@ Result<std::vector<X509Ptr>> read_folder(const File& folder) {
 }  // namespace
 
 Result<std::vector<X509Ptr>> read_certificates(const File& file) {
-  if (std::filesystem::is_directory(file.path)) return read_folder(file);
+  if (std::error_code error; std::filesystem::is_directory(file.path, error)) return read_folder(file);
   const auto bytes = read_text(file);
   if (!bytes) return tl::unexpected(bytes.error());
   const BioPtr bio = memory(*bytes);

@@ -144,7 +144,7 @@ DataDir::~DataDir() {
 
 Result<std::string> DataDir::read(const std::string& name) const {
   const std::string path = path_ + "/" + name;
-  if (!std::filesystem::exists(path)) return std::string();
+  if (is_missing(path)) return std::string();
   std::ifstream file(path, std::ios::binary);
   std::string content{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
   if (!file.is_open() || file.bad()) return system_failure("cannot read " + path);
@@ -157,6 +157,11 @@ Result<void> DataDir::replace(const std::string& name, std::string_view content,
 
 void DataDir::remove(const std::string& name) const {
   ::unlink((path_ + "/" + name).c_str());
+}
+
+bool is_missing(const std::string& path) {
+  std::error_code error;
+  return !std::filesystem::exists(path, error) && !error;
 }
 
 Result<void> replace_file(const std::string& path, std::string_view content, unsigned mode) {

@@ -42,6 +42,8 @@ class DataDir {
   int lock_;
 };
 
+/// False also if the path cannot be examined: opening it then reports the reason.
+bool is_missing(const std::string& path);
 /// As DataDir::replace(), for a file anywhere.
 Result<void> replace_file(const std::string& path, std::string_view content, unsigned mode);
 /// Renames a file, and syncs the directory.

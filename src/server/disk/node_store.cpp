@@ -9,6 +9,7 @@
 
 #include "net/io/clock.hpp"
 #include "node/tables/quarantine_notes.hpp"
+#include "server/disk/data_dir.hpp"
 #include "server/disk/former_name.hpp"
 #include "store/last_opening.hpp"
 #include "store/repair.hpp"
@@ -31,7 +32,7 @@ store::CommitOptions commit_options(const config::Config& config) {
 
 /// Opening a store rewrites files, which the node could not read if they belonged to another user.
 Result<void> check_offline_access(const std::string& path, std::string_view command) {
-  if (!std::filesystem::exists(path + "/CURRENT")) return fail(Errc::not_found, "no store at " + path);
+  if (is_missing(path + "/CURRENT")) return fail(Errc::not_found, "no store at " + path);
   if (struct stat status{}; ::stat(path.c_str(), &status) == 0 && status.st_uid != ::geteuid()) {
     return fail(Errc::io, fmt::format("{} belongs to user ID {}: run `meshmq {}` as that user", path,
                                       status.st_uid, command));
@@ -48,7 +49,7 @@ bool NodeStore::exists(const config::Config& config) {
 
 Result<std::unique_ptr<NodeStore>> NodeStore::open(const config::Config& config, Logger log) {
   std::unique_ptr<NodeStore> result(new NodeStore(config.data_dir, config.node.name, log));
-  const bool known = std::filesystem::exists(config.data_dir + "/membership." + config.node.name);
+  const bool known = !is_missing(config.data_dir + "/membership." + config.node.name);
   if (auto opened = result->open(known); !opened) return tl::unexpected<Error>(std::move(opened.error()));
   return result;
 }
@@ -58,7 +59,7 @@ Result<void> NodeStore::open(bool known) {
     if (auto moved = sessions_.set_aside(); !moved) return moved;
   }
   store::keep_files(path_);
-  const bool missing = known && !std::filesystem::exists(path_ + "/CURRENT");
+  const bool missing = known && is_missing(path_ + "/CURRENT");
   auto opened = store::Database::open(path_, node_);
   if (!opened && opened.error().code == Errc::malformed) return repair(opened.error().message);
   if (opened && may_have(**opened)) {
