@@ -47,3 +47,11 @@ void ReadThread::run() {
 }
 
 }  // namespace meshmq::store
+
+#ifdef __SANITIZE_THREAD__
+// RocksDB synchronizes the readers and the writer of a memtable with atomics, which ThreadSanitizer cannot
+// see in a library that is not instrumented.
+extern "C" [[gnu::visibility("default")]] const char* __tsan_default_suppressions() {
+  return "race:librocksdb.so\n";
+}
+#endif
