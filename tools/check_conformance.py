@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """docs/reference/conformance.md and the tree say the same.
 
-Each row names a place in the code and what shows that it holds: a packet script with a case of this number, a unit
-test, an end-to-end test, or `gap: why`. Each number of a script's case has a row that names the script, each number
-that the code cites a row of either version.
+Each row lists statements of MQTT 5.0 and 3.1.1, a place in the code, and either tests or `gap: why`. A test is a unit
+test, an end-to-end test, or a packet script with a case for every statement of the row (`5.0/name`: of that version).
+Every number in a script's case has a row that names the script, and every number that the code cites has a row.
 
 usage: check_conformance.py [--self-test]
 """
@@ -13,11 +13,14 @@ import sys
 
 from sources import ROOT, files
 
-VERSION = re.compile(r"^## MQTT (\S+)$")
-ROW = re.compile(r"^\| (\d+\.\d+\.\d+-\d+) \| ([^|]+) \| ([^|]+) \| ([^|]+) \|$")
+VERSIONS = ("5.0", "3.1.1")
+HEADER = ("| 5.0 | 3.1.1 | Requirement | Code | Tests |", "|---|---|---|---|---|")
+STATEMENT = r"\d+\.\d+\.\d+-\d+"
+STATEMENTS = rf"(?:({STATEMENT}(?:, {STATEMENT})*) )?"
+ROW = re.compile(rf"^\| {STATEMENTS}\| {STATEMENTS}\| [^|]+ \| ([^|]+) \| ([^|]+) \|$")
 PLACE = re.compile(r"^`([^`]+)`(?: (\w+))?$")
 TEST = re.compile(r"^TEST(?:_F|_P)?\((\w+),\s*(\w+)\)", re.MULTILINE)
-NUMBER = re.compile(r"\[MQTT-(\d+\.\d+\.\d+-\d+)\]")
+NUMBER = re.compile(rf"\[MQTT-({STATEMENT})\]")
 
 
 def cases_of(text):
@@ -62,26 +65,47 @@ class Tree:
         return None
 
 
+def statements(text):
+    """(version, number, place, tests) of every statement in the tables."""
+    for row in filter(None, map(ROW.match, text.splitlines())):
+        for version, numbers in zip(VERSIONS, (row[1], row[2])):
+            for number in re.findall(STATEMENT, numbers or ""):
+                yield version, number, row[3].strip(), row[4].strip()
+
+
+def tests_for(version, tests):
+    """The names in a row's last column, without the scripts of the other version."""
+    names = [name.strip("`").removeprefix(f"{version}/") for name in tests.split(", ")]
+    others = tuple(f"{other}/" for other in VERSIONS if other != version)
+    return [name for name in names if not name.startswith(others)]
+
+
+def row_problems(text):
+    """Rows, or parts of them, that no statement's check would cover."""
+    for line in text.splitlines():
+        if not line.startswith("|") or line in HEADER:
+            continue
+        versions = {version for version, *_ in statements(line)}
+        if not versions:
+            yield f"not understood: {line}"
+        elif any(f"{version}/" in line for version in VERSIONS if version not in versions):
+            yield f"names a script of a version without a statement: {line}"
+
+
 def check(text, tree):
     """Problems of the document, one line each."""
-    problems = []
-    version, seen = None, {}
-    for line in text.splitlines():
-        if head := VERSION.match(line):
-            version = head[1]
-        row = ROW.match(line)
-        if not row:
-            if re.match(r"^\| *\d", line):
-                problems.append(f"not understood: {line}")
-            continue
-        number, place, tests = row[1], row[3].strip(), row[4].strip()
+    problems = list(row_problems(text))
+    seen = {}
+    for version, number, place, tests in statements(text):
         where = f"{version} {number}"
         if (version, number) in seen:
             problems.append(f"{where}: is listed twice")
         if tests.startswith("gap: "):
             seen[(version, number)] = set()
             continue
-        names = [name.strip("`") for name in tests.split(", ")]
+        names = tests_for(version, tests)
+        if not names:
+            problems.append(f"{where}: has no test")
         seen[(version, number)] = set(names)
         found = [tree.place_problem(place)] + [tree.test_problem(version, number, name) for name in names]
         problems += [f"{where}: {problem}" for problem in found if problem]
@@ -96,11 +120,17 @@ def check(text, tree):
 
 def self_test():
     tree = Tree.__new__(Tree)
-    tree.scripts = {("5.0", "connect"): {"3.1.0-1"}}
+    tree.scripts = {
+        ("5.0", "connect"): {"3.1.0-1", "3.1.0-3"},
+        ("3.1.1", "connect"): {"3.1.0-4"},
+        ("3.1.1", "format"): {"3.1.0-4"},
+    }
     tree.tests = {"Connect.MustBeTheFirstPacket"}
     tree.cited = {"3.1.0-1": "src/broker/channel/connect_test.cpp"}
-    shown = "`connect`, `Connect.MustBeTheFirstPacket`"
-    good = f"## MQTT 5.0\n| 3.1.0-1 | first | `broker/channel/receiving.cpp` handle | {shown} |\n"
+    shown = "`connect`, `3.1.1/format`, `Connect.MustBeTheFirstPacket`"
+    place = "`broker/channel/receiving.cpp` handle"
+    row = f"| 3.1.0-1, 3.1.0-3 | 3.1.0-4 | first | {place} | {shown} |"
+    good = "\n".join([*HEADER, row, f"| | 3.1.0-5 | other | {place} | `e2e/test_tls.py` |"])
     assert check(good, tree) == [], check(good, tree)
     for old, new in [
         ("receiving.cpp", "recieving.cpp"),
@@ -109,11 +139,21 @@ def self_test():
         ("`connect`", "`subscribe`"),
         ("Connect.MustBe", "Connect.MayBe"),
         ("3.1.0-1", "3.1.0-2"),
-        ("## MQTT 5.0", "## MQTT 3.1.1"),
+        ("3.1.0-3", "3.1.0-3, 3.1.0-6"),
+        ("3.1.0-1, 3.1.0-3 | 3.1.0-4", "3.1.0-4 | 3.1.0-1, 3.1.0-3"),
+        ("5.0 | 3.1.1", "3.1.1 | 5.0"),
+        ("`connect`", "`5.0/connect`"),
+        ("3.1.1/format", "format"),
+        ("3.1.1/format", "5.0/format"),
+        ("`e2e/", "`5.0/connect`, `e2e/"),
+        ("test_tls", "test_lts"),
+        ("3.1.0-5 ", ""),
         ("| first ", "| first | second "),
-        ("\n", "\n" + good.splitlines()[1] + "\n"),
+        (row, f"{row}\n{row}"),
     ]:
         assert check(good.replace(old, new), tree), f"{old} -> {new} was not seen"
+    untested = f"| 3.1.0-1 | 3.1.0-6 | first | {place} | `5.0/connect` |"
+    assert "3.1.1 3.1.0-6: has no test" in check(untested, tree)
     tree.cited["3.1.0-9"] = "src/broker/broker.cpp"
     assert check(good, tree), "a citation was not seen"
     print("self-test passed")
@@ -129,9 +169,8 @@ def main():
         print(f"docs/reference/conformance.md: {problem}")
     if problems:
         return 1
-    rows = [row for row in map(ROW.match, text.splitlines()) if row]
-    gaps = sum(row[4].strip().startswith("gap: ") for row in rows)
-    print(f"{len(rows)} statements, {gaps} gaps")
+    gaps = [tests.startswith("gap: ") for *_, tests in statements(text)]
+    print(f"{len(gaps)} statements, {sum(gaps)} gaps")
     return 0
 
 
