@@ -107,6 +107,7 @@ set_property(TEST e2e.security_keys APPEND PROPERTY ENVIRONMENT "MESHMQ_CONFIG_K
 meshmq_e2e_test(secrets)
 set_property(TEST e2e.secrets APPEND PROPERTY ENVIRONMENT "MESHMQ_CONFIG_KEYS=$<TARGET_FILE:config_keys>")
 meshmq_e2e_test(input_checks)
+meshmq_e2e_test(unreadable_paths)
 meshmq_e2e_test(security_keys_backends)
 meshmq_e2e_test(security_keys_cluster)
 meshmq_e2e_test(security_keys_logins)
