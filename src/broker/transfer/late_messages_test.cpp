@@ -55,6 +55,12 @@ TEST_F(LateMessages, ARestoredSessionTakesTheHintsOfThePromotedOneThatItAbsorbs)
   EXPECT_EQ(resumed(), "a");
 }
 
+TEST_F(LateMessages, APartitionedSessionTakesTheHintsOfThePromotedOneThatItAbsorbs) {
+  promote();
+  transfer().follow({0, "lost", mqtt::Message::make(letter("a"))}, h->now);
+  EXPECT_EQ(resumed(), "a");
+}
+
 TEST_F(LateMessages, HintsGoFirstHoweverLongAPromotionTakes) {
   start_other_node();
   promote();

@@ -75,8 +75,8 @@ SessionMerger::Unwanted SessionMerger::strip_if_same_session(Session& session, I
     (void)other.queue->take_if([&](const Outgoing& queued) { return is_needless(session, queued); });
   // The duplicate has sent nothing, so its ids must not count as delivered.
   const FormerOwners former_owners = std::exchange(*other.arrival, {}).former_owners;
-  // A session that has moved, or whose node was down, may lack the hints for its duplicate's former owners.
-  if (session.arrival) other.arrival->former_owners = former_owners;
+  // After a promotion, a message may exist only as a hint for one of the duplicate's former owners.
+  other.arrival->former_owners = former_owners;
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
   // The duplicate's forwarding entry may relay more; merge() only knows what came since the last SUBSCRIBE.
   recent.since(session.subscribed_at, nullptr,
