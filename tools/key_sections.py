@@ -14,6 +14,7 @@ SECTIONS = {
     "web.hook.": "Webhook plugin",
     "bridge.": "MQTT bridges",
     "exhook.": "Hook servers",
+    "mq.": "Work queues",
     "broker.sys_": "Monitoring and alarms",
     "trace.": "Traces and topic metrics",
     "audit.": "Audit log",
