@@ -50,6 +50,21 @@ TEST(ReasonString, IsLeftOutWhereThePacketWouldBecomeTooLarge) {  // [MQTT-3.2.2
   }
 }
 
+TEST(ReasonString, IsLeftOutOfARefusalThatWouldBecomeTooLarge) {  // [MQTT-3.4.2-2] [MQTT-3.5.2-2]
+  for (const std::uint32_t limit : {30U, 200U}) {
+    Harness h;
+    h.show_reason_strings = true;
+    h.router.unsettled = true;
+    auto& a = h.connect({.client_id = "a", .packet_bytes_max = limit});
+    a.publishes("t", "x", 1).publishes("t", "x", 2);
+    h.refuse_all(PublishRefusal::memory);
+    const std::string answers = a.receives();
+    EXPECT_NE(answers.find("PUBACK id=1 reason=97"), std::string::npos) << answers;
+    EXPECT_NE(answers.find("PUBREC id=2 reason=97"), std::string::npos) << answers;
+    EXPECT_EQ(answers.find("reason_string") != std::string::npos, limit == 200);
+  }
+}
+
 TEST(MaximumPacketSize, OfAClientThatCannotTakeConnackClosesIt) {  // [MQTT-3.1.2-24]
   Harness h;
   EXPECT_EQ(h.connecting({.client_id = "a", .packet_bytes_max = 10}).receives(), lines("closed: limit"));
