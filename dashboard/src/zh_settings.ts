@@ -337,7 +337,7 @@ export const zhSettings: Record<string, string> = {
   "Maximum size of an API request body": "请求正文的最大字节数",
   "Use EMQ X's metric names in /metrics, for existing Grafana dashboards":
     "/metrics 是否使用 EMQ X 的指标名，以便沿用已有的仪表盘",
-  "Require API credentials for /metrics": "/metrics 是否需要 API 的认证",
+  "Require API credentials for Prometheus metrics": "Prometheus 指标是否需要 API 的认证",
   "Cluster name; separates clusters that share a network or a discovery service":
     "集群名，用于区分同一网络或同一目录中的多个集群",
   "Node discovery method; with manual, nodes are added by `meshmq_ctl cluster join`":

@@ -170,7 +170,7 @@ constexpr Key management_table[] = {
     {"prometheus.emqx_names", Type::flag, at_once, "off",
      "Use EMQ X's metric names in /metrics, for existing Grafana dashboards",
      set_management<&Management::emqx_names>},
-    {"prometheus.auth", Type::flag, at_once, "off", "Require API credentials for /metrics",
+    {"prometheus.auth", Type::flag, at_once, "off", "Require API credentials for Prometheus metrics",
      set_management<&Management::metrics_need_login>},
 };
 
