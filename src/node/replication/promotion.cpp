@@ -1,6 +1,7 @@
 #include "node/replication/promotion.hpp"
 
 #include <algorithm>
+#include <limits>
 
 #include "base/assert.hpp"
 #include "broker/contract/home_worker.hpp"
@@ -12,6 +13,16 @@ namespace {
 /// Unrouted messages wait for all their receivers, and their publishers must not overtake them.
 bool may_be_early(const broker::ReplayedSession& session) {
   return session.qos2_records.empty();
+}
+
+/// When the most recently connected eighth of the sessions begins. Connected clients have the latest time.
+WallMillis recently_since(const std::vector<std::shared_ptr<broker::ReplayedSession>>& sessions) {
+  std::vector<WallMillis> times;
+  times.reserve(sessions.size());
+  for (const auto& one : sessions) times.push_back(one->session->disconnected_at);
+  const auto eighth = times.begin() + std::ssize(times) / 8;
+  std::nth_element(times.begin(), eighth, times.end(), std::greater());
+  return *eighth;
 }
 
 }  // namespace
@@ -47,7 +58,7 @@ void Promotion::begin(ReplicaId id, bool owns_wills) {
   in_waves_ = std::ranges::all_of(cluster.membership().others(), [&](const std::string& node) {
     return !cluster.running(node) || cluster.has_feature(node, cluster::wire::feature_resume);
   });
-  awaited_go_first_ = in_waves_;
+  awaited_go_first_ = recent_go_next_ = in_waves_;
   reader_.begin(id_, cluster.clocks().ahead_of(replica().primary), in_waves_);
 }
 
@@ -162,12 +173,18 @@ void Promotion::begin_wave() {
     for (auto& session : std::exchange(ready_, {}))
       chosen(*session) ? unoffered_.push_back(std::move(session)) : ready_.push_back(std::move(session));
   };
-  if (std::exchange(awaited_go_first_, false) &&
-      ready_.size() >= context_.config.broker.paging.bulk.messages) {
+  const auto take_awaited_or_seen_since = [&](WallMillis since) {
     take_if([&](const broker::ReplayedSession& one) {
-      return may_be_early(one) && wanted_.contains(one.session->client_id.view());
+      return may_be_early(one) &&
+             (one.session->disconnected_at >= since || wanted_.contains(one.session->client_id.view()));
     });
-  }
+  };
+  const bool is_large = ready_.size() >= context_.config.broker.paging.bulk.messages;
+  if (std::exchange(awaited_go_first_, false) && is_large)
+    take_awaited_or_seen_since(std::numeric_limits<WallMillis>::max());
+  // Clients reconnect gradually, and those that ask during the last wave wait for all of it.
+  if (unoffered_.empty() && std::exchange(recent_go_next_, false) && is_large)
+    take_awaited_or_seen_since(recently_since(ready_));
   if (unoffered_.empty())
     take_if([&](const broker::ReplayedSession& one) { return !has_deferred_ || may_be_early(one); });
   if (unoffered_.empty() && has_deferred_) return read_rest();

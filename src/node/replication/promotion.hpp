@@ -19,9 +19,9 @@
 namespace meshmq::node {
 
 /// One replica is promoted at a time. It is erased when this node's own journal and replicas have all of it.
-/// Its sessions start in waves: in a large replica those that clients wait for, then those with short queues,
-/// then the rest. While it is being read, a second reader fetches the sessions that clients ask for, which
-/// start in *express* waves. Thread rule: one owner.
+/// Its sessions start in waves: in a large replica those that clients wait for and the recently connected
+/// ones, then those with short queues, then the rest. While it is being read, a second reader fetches the
+/// sessions that clients ask for, which start in *express* waves. Thread rule: one owner.
 ///
 ///     each wave:  the workers commit the sessions -> all nodes have the routes -> their hints have arrived
 ///     at the end: the primary's unrouted messages are routed -> committed -> promoted
@@ -110,6 +110,7 @@ class Promotion {
   std::vector<std::string> offline_;                             ///< for on_promoted
   bool has_deferred_ = false;
   bool awaited_go_first_ = false;
+  bool recent_go_next_ = false;
   std::vector<std::string> wave_;  ///< client ids
   std::deque<std::shared_ptr<broker::ReplayedSession>> unoffered_;
   std::vector<std::shared_ptr<broker::ReplayedSession>> sessions_;  ///< not yet taken by SessionMoves

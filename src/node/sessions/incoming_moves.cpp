@@ -398,7 +398,7 @@ void IncomingMoves::time_out(Claims::iterator it, Now now) {
       (context_.ports.refuses_second_session() || (!is_here && is_within_reach(client_id, claim))))
     refuse_waiters(client_id, claim);
   if (!claim.asked.empty()) {
-    if (claim.for_client)
+    if (claim.for_client && !is_here)
       context_.log.warning("Client '{}' continues without its session: {} did not respond in time", client_id,
                            claim.asked.begin()->second.node);
     for (const auto& [number, request] : std::exchange(claim.asked, {})) requests_.erase(number);

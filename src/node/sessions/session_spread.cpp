@@ -10,6 +10,15 @@
 
 namespace meshmq::node {
 
+namespace {
+
+bool some_peer_is_stopping(const cluster::Cluster& cluster) {
+  const auto runs = [&](const std::string& node) { return cluster.running(node); };
+  return std::ranges::count_if(cluster.membership().others(), runs) > std::ssize(cluster.lasting());
+}
+
+}  // namespace
+
 SessionCounts shares_of_excess(std::size_t own, const SessionCounts& others, std::size_t tolerance) {
   std::size_t sum = own;
   for (const auto& [node, count] : others) sum += count;
@@ -131,7 +140,8 @@ void SessionSpread::tick(bool rebalancing, Now now) {
   });
   // This node hands its sessions over anyway.
   if (!moves_.accepts_offers()) return planned_.clear();
-  offer_more(now);
+  // A stopping node has a deadline, and its moves load every node as much as these.
+  if (!planned_.empty() && !some_peer_is_stopping(cluster_)) offer_more(now);
   if (promoted_.empty() || rebalancing || busy() || unanswered_ != 0 ||
       now.mono < promoted_at_ + failover_wait)
     return;

@@ -16,7 +16,7 @@ namespace meshmq::node {
 
 /// A stopping node saves the sessions that no other node has taken, and restores them at its next start. A
 /// record is erased as soon as it is stale: when the client reconnects, or the session ends or moves. An old
-/// session therefore never replaces a newer one. Form on disk: docs/operate/replication.md. Thread rule: one
+/// session therefore never replaces a newer one. Form on disk: docs/wire/store-v1.md. Thread rule: one
 /// owner.
 class ShutdownSnapshots {
  public:
