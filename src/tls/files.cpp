@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <openssl/pem.h>
+#include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -129,6 +130,8 @@ Result<std::vector<X509Ptr>> read_certificates(const File& file) {
     return tl::unexpected(file_error(
         file, fmt::format("certificate {} cannot be read: {}", result.size() + 1, take_openssl_error())));
   }
+  // OpenSSL caches the extensions at their first use, by which time several threads share the certificate.
+  for (const X509Ptr& one : result) (void)X509_get_extension_flags(one.get());
   ERR_clear_error();
   return result;
 }
