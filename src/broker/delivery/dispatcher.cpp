@@ -18,7 +18,9 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
   if ((!twice_.empty() || !message->sequenced()) && comes_again(*message)) [[unlikely]]
     return deliver_again(message, now);
   frames_.begin(*message, observation_.looks_at(*message, now), now);
-  recent_.add(*message, now.mono);
+  std::uint32_t signatures = 0;
+  for (const SubscriberList* list : lists_) signatures |= list->signature();
+  recent_.add(*message, now.mono, signatures);
   watermarks_.observe(*message);
   fresh_.note(message);
   std::size_t count = 0;

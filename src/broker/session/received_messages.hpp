@@ -46,7 +46,7 @@ class ReceivedMessages {
     return merge_ ? merge_->local.filters : std::span<const std::string>();
   }
   bool has_merged_subscriptions() const { return merge_ && !merge_->merged.filters.empty(); }
-  /// Frees the ids of before_merge(), of which every merged session has thousands.
+  /// Frees the ids of before_merge(), of which a session can have thousands.
   void end_relaying() {
     if (merge_) merge_->local.ids = MessageIds();
   }

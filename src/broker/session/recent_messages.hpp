@@ -26,10 +26,11 @@ class RecentMessages {
     TimePoint at{};
     mqtt::QoS qos{};
     bool sequenced = false;
+    std::uint32_t signatures = 0;  ///< of the SubscriberLists that it matched, as a Bloom filter
   };
 
-  void add(const mqtt::Message& message, TimePoint now) {
-    ring_[end_++ % capacity] = {message.id(), now, message.qos(), message.sequenced()};
+  void add(const mqtt::Message& message, TimePoint now, std::uint32_t signatures = UINT32_MAX) {
+    ring_[end_++ % capacity] = {message.id(), now, message.qos(), message.sequenced(), signatures};
   }
   DispatchPosition begin() const { return end_ - DispatchPosition{capacity}; }
   /// The position of the next message.

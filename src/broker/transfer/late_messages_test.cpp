@@ -61,6 +61,20 @@ TEST_F(LateMessages, APartitionedSessionTakesTheHintsOfThePromotedOneThatItAbsor
   EXPECT_EQ(resumed(), "a");
 }
 
+TEST_F(LateMessages, AMergeRemembersOnlyThoseOfTheSessionsFilters) {
+  h->connect("other").subscribes("u", 0).ignores();
+  h->delivers(letter("a"));
+  mqtt::MessageParts unrelated = letter("b");
+  unrelated.topic = "u";
+  h->delivers(unrelated);
+  promote();
+  MessageIds remembered;
+  h->broker.dispatcher().for_each_copy(
+      mqtt::Message::make(letter("c")),
+      [&](Session& session, const Outgoing&) { remembered = session.arrival->received.before_merge().ids; });
+  EXPECT_EQ(remembered, MessageIds{letter("a").id});
+}
+
 TEST_F(LateMessages, HintsGoFirstHoweverLongAPromotionTakes) {
   start_other_node();
   promote();

@@ -15,6 +15,14 @@ bool is_same_session(const Session& a, const Session& b) {
   return a.id != 0 && b.id != 0 ? a.id == b.id : OlderNodes::is_same_creation(a.created_at, b.created_at);
 }
 
+bool may_have_matched(const Session& session, const RecentMessages::Entry& entry) {
+  constexpr std::size_t subscriptions_compared_max = 64;
+  return session.subscriptions.size() > subscriptions_compared_max ||
+         std::any_of(
+             session.subscriptions.begin(), session.subscriptions.end(),
+             [&](const SubscriptionRef& ref) { return (ref.list->signature() & ~entry.signatures) == 0; });
+}
+
 /// From the window and the resident queue. Returns the number of messages.
 template <class Which>
 std::size_t remove_messages(Session& session, const Which& which) {
@@ -168,15 +176,16 @@ void SessionMerger::merge_messages(Session& session, IncomingSession& incoming, 
 void SessionMerger::note_delivered(const Session& session, Delivered& delivered) const {
   // The ids of an earlier merge apply only to the filters of that time.
   if (session.journal) delivered.ids.clear();
-  world_.dispatcher.recent().since(
-      session.subscribed_at, session.cutover(),
-      [&](const RecentMessages::Entry& entry) { delivered.ids.insert(entry.id); });
+  // Thousands of sessions merge at once, so each keeps only the ids that it may have received.
+  const auto groups = shared_subscriptions(session);
+  world_.dispatcher.recent().since(session.subscribed_at, session.cutover(), [&](const auto& entry) {
+    if (!groups.empty() || may_have_matched(session, entry)) delivered.ids.insert(entry.id);
+  });
   delivered.filters.clear();
   for (const SubscriptionRef& ref : session.subscriptions) {
     delivered.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
   }
-  for (const SavedSubscription& group : shared_subscriptions(session))
-    delivered.filters.push_back(group.filter);
+  for (const SavedSubscription& group : groups) delivered.filters.push_back(group.filter);
 }
 
 void SessionMerger::drop_delivered_by_merged(Session& session) {
