@@ -119,7 +119,13 @@ void ReplicationStreams::release(const std::string& node, Now now) {
   const auto stream = streams_.extract(node);
   if (!stream) return;
   context_.send(node, replica_wire::Released{stream.mapped().replica});
-  if (!gate_.propose()) begin_term(now);
+  // Nothing is committed any more, so the replica stays complete. After a new term, a restart would have to
+  // merge every session with its promoted duplicate.
+  if (context_.cluster.is_shutting_down()) {
+    closed_ = true;
+  } else if (!gate_.propose()) {
+    begin_term(now);
+  }
 }
 
 void ReplicationStreams::peer_down(const std::string& node, Now now) {
@@ -339,7 +345,7 @@ void ReplicationStreams::written(Now now) {
 
 std::uint64_t ReplicationStreams::committed() const {
   std::uint64_t committed = context_.journal.writer().durable();
-  if (!context_.cluster.quorum().active() || (begun() && !gate_.is_open())) return 0;
+  if (closed_ || !context_.cluster.quorum().active() || (begun() && !gate_.is_open())) return 0;
   if (!begun()) return committed;
   if (committed < term_change_) return 0;
   std::size_t complete = 0;

@@ -128,6 +128,7 @@ class ReplicationStreams final : public JournalReplication {
   std::uint64_t term_change_ = 0;    ///< nothing is committed before this is durable
   std::uint64_t first_term_change_ = 0;
   bool settled_ = false;
+  bool closed_ = false;  ///< by a shutdown
   std::map<std::string, Stream> streams_;
   std::map<std::string, TimePoint> slow_;  ///< replaced nodes, and when they are eligible again
   std::map<std::string, Suspended> suspended_;

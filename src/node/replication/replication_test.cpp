@@ -287,6 +287,17 @@ TEST_F(ReplicationStreamsTest, AChangeIsCommittedWhenTheDiskAndAllReplicasHaveIt
   EXPECT_EQ(streams.committed(), number);
 }
 
+TEST_F(ReplicationStreamsTest, AShutdownStaysInItsTermAndCommitsNothingMore) {
+  replicate_to({"a@h"});
+  const std::uint64_t term = streams.position().term;
+  parts.cluster.shut_down();
+  streams.peer_down("a@h", now);
+  const std::uint64_t number = change();
+  write();
+  EXPECT_EQ(streams.position().term, term);
+  EXPECT_LT(streams.committed(), number);
+}
+
 TEST_F(ReplicationStreamsTest, ASilentReplicaIsDroppedAndANewTermPrecedesTheCommit) {
   replicate_to({"a@h"});
   const std::uint64_t term = streams.position().term;
