@@ -74,6 +74,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   messages.undo_refuted(wills);
   opening.on_ready = [this] { journal.resume_qos2_records(); };
   integration.connect(wills.presence());
+  clean_stop.on_clients_gone = [this] { copies.clients_are_gone(); };
   clean_stop.is_needed = [this] { return copies.wind_up(); };
   copies.on_movable = std::bind_front(&SessionSpread::after_failover, &evacuation.spread());
   leave.awaits_promotion = [this] { return copies.promote_held_replicas(); };

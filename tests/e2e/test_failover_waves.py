@@ -3,6 +3,7 @@
 import re
 
 from harness import BIN, SceneTest, main
+from mqtt_client import Message
 from test_failover_store import leave_sessions, wait_for_replica
 
 OFFLINE = 4500
@@ -27,19 +28,33 @@ class FailoverWaves(SceneTest):
         self.assertLess(waves[0], OFFLINE / 4)
         self.assertEqual(replica.client("device", clean=False).receive_payloads(1), ["reboot"])
 
-    def test_a_node_that_was_stopped_does_not_merge_the_sessions_that_have_failed_over(self):
-        nodes = self.scene.cluster(2, settings={"cluster.handover_wait": "0s"})
+    def stop_and_fail_over(self):
+        """The handover takes sessions in alphabetical order, and does not get beyond the fillers."""
+        nodes = self.scene.cluster(2, settings={"cluster.handover_wait": "3s", "cluster.handover_rate": 1})
         primary, replica = sorted(nodes, key=lambda node: node.name)
-        leave_sessions(primary, ["awake", "asleep"], "command")
-        wait_for_replica(primary, replica, "asleep")
+        leave_sessions(primary, [*(f"filler{number}" for number in range(10)), "returning", "sleeping"], "command")
+        watcher = replica.client("watcher")
+        watcher.subscribe("status", qos=1)
+        watcher.timeout = 60
+        will = Message("status", "offline", 1, False, False, {"will_delay": 8})
+        primary.client("vanishing", version=5, clean=False, properties={"session_expiry": 600}, will=will)
+        wait_for_replica(primary, replica, "vanishing")
         primary.client("controller").publish("command", "reboot", qos=1)
         primary.stop()
-        self.assertEqual(replica.client("awake", clean=False).receive_payloads(1), ["reboot"])
-        replica.wait_log("promoted 2 sessions")
+        self.assertEqual(replica.client("returning", clean=False).receive_payloads(1), ["reboot"])
+        replica.wait_log("Failover: promoted")
+        return primary, watcher
 
+    def test_a_stopped_node_discards_the_sessions_that_have_failed_over_instead_of_merging_them(self):
+        primary, watcher = self.stop_and_fail_over()
         primary.start()
-        self.assertIn("2 sessions on this disk have failed over", primary.log())
-        self.assertEqual(primary.client("asleep", clean=False).receive_payloads(1), ["reboot"])
+        primary.wait_log("sessions on this disk have failed over")
+        self.assertEqual(primary.client("sleeping", clean=False).receive_payloads(1), ["reboot"])
+        self.assertEqual(watcher.receive_payloads(1), ["offline"])
+
+    def test_a_delayed_will_of_a_stopped_node_fails_over_with_its_session(self):
+        _, watcher = self.stop_and_fail_over()
+        self.assertEqual(watcher.receive_payloads(1), ["offline"])
 
 
 if __name__ == "__main__":

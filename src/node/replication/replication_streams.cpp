@@ -121,7 +121,7 @@ void ReplicationStreams::release(const std::string& node, Now now) {
   context_.send(node, replica_wire::Released{stream.mapped().replica});
   // Nothing is committed any more, so the replica stays complete. After a new term, a restart would have to
   // merge every session with its promoted duplicate.
-  if (context_.cluster.is_shutting_down()) {
+  if (may_close_ && context_.cluster.is_shutting_down()) {
     closed_ = true;
   } else if (!gate_.propose()) {
     begin_term(now);

@@ -37,6 +37,8 @@ class ReplicationStreams final : public JournalReplication {
   void begin(Now now);
   /// The node has paused. start() becomes the last position that may have been committed.
   void pause();
+  /// The replicas have the disconnections and wills of a shutdown, which may therefore end in this term.
+  void allow_closing() { may_close_ = true; }
   bool begun() const { return first_term_change_ != 0; }
   /// The first term of this process is committed.
   bool settled() const { return settled_; }
@@ -128,6 +130,7 @@ class ReplicationStreams final : public JournalReplication {
   std::uint64_t term_change_ = 0;    ///< nothing is committed before this is durable
   std::uint64_t first_term_change_ = 0;
   bool settled_ = false;
+  bool may_close_ = false;
   bool closed_ = false;  ///< by a shutdown
   std::map<std::string, Stream> streams_;
   std::map<std::string, TimePoint> slow_;  ///< replaced nodes, and when they are eligible again

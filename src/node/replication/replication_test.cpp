@@ -290,6 +290,7 @@ TEST_F(ReplicationStreamsTest, AChangeIsCommittedWhenTheDiskAndAllReplicasHaveIt
 TEST_F(ReplicationStreamsTest, AShutdownStaysInItsTermAndCommitsNothingMore) {
   replicate_to({"a@h"});
   const std::uint64_t term = streams.position().term;
+  streams.allow_closing();
   parts.cluster.shut_down();
   streams.peer_down("a@h", now);
   const std::uint64_t number = change();

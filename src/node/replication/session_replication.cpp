@@ -153,6 +153,11 @@ void SessionReplication::assign_wills() {
   tell_workers(context_.ports, context_.config.workers, AssignWills{replica_reports_.has_survivor()});
 }
 
+void SessionReplication::clients_are_gone() {
+  if (streams_.replica_nodes().empty()) return;
+  context_.journal.await_workers([this](Now) { streams_.allow_closing(); });
+}
+
 bool SessionReplication::wind_up() {
   ending_ = true;
   for (const auto& [id, replica] : held_.all()) {
@@ -436,8 +441,13 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
                                               replica.exact && !replica_reports_.is_outdated(replica), now);
   const bool able = stage_ == Stage::serving && !ending_ && !promotion_.busy() && replica.is_usable() &&
                     held_.is_on_disk(replica);
-  if (due && able && replica_reports_.all_have_reported() && replica_reports_.is_best(replica))
-    promotion_.begin(id, !replica_reports_.has_survivor() && failover_.incarnation_of(replica.primary) == 0);
+  if (!due || !able || !replica_reports_.all_have_reported() || !replica_reports_.is_best(replica)) return;
+  // Peers keep the wills of a failed node only.
+  const bool has_stopped = primary == nullptr && (context_.cluster.said_goodbye(replica.primary) ||
+                                                  context_.cluster.membership().was_stopped(replica.primary));
+  const bool all_have_failed =
+      !replica_reports_.has_survivor() && failover_.incarnation_of(replica.primary) == 0;
+  promotion_.begin(id, (has_stopped && !replica_reports_.is_outdated(replica)) || all_have_failed);
 }
 
 void SessionReplication::report() {

@@ -42,6 +42,8 @@ class SessionReplication final : public ControlPart {
   bool ready() const { return stage_ == Stage::off || stage_ == Stage::serving; }
   /// Shutdown: nothing is promoted any more. True while primaries are still moving their replicas away.
   bool wind_up();
+  /// A shutdown has disconnected all clients.
+  void clients_are_gone();
   /// Before this node leaves the cluster; to be polled. True while it holds a replica of a failed node.
   bool promote_held_replicas();
   /// The node has lost the majority, and must ask again whether its sessions have failed over.

@@ -78,6 +78,7 @@ void CleanStop::write_rows(Now now) {
 void CleanStop::advance(Now now) {
   if (stage_ == Stage::clients && (waiting_for_.empty() || since_ + worker_wait <= now.mono)) {
     enter(Stage::handover, now);
+    on_clients_gone();
     handover_.begin(config_.handover_wait, now);
   }
   if (stage_ == Stage::handover && handover_.advance(now)) stage_ = Stage::hints;

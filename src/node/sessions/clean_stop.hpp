@@ -54,6 +54,7 @@ class CleanStop final : public ControlPart {
   std::function<bool()> hand_over_hints = [] { return true; };
   /// Whether other nodes still depend on the replicas held here.
   std::function<bool()> is_needed = [] { return false; };
+  std::function<void()> on_clients_gone = [] {};
 
   void begin(Now now);
   bool begun() const { return stage_ != Stage::none; }
