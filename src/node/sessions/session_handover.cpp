@@ -31,6 +31,7 @@ void SessionHandover::list() {
 }
 
 void SessionHandover::look_after_offers(Now now) {
+  constexpr Duration merge_wait = std::chrono::seconds(30);
   const std::vector<std::string> nodes = cluster_.lasting();
   for (auto it = offered_.begin(); it != offered_.end();) {
     const auto& [client_id, offer] = *it;
@@ -39,7 +40,10 @@ void SessionHandover::look_after_offers(Now now) {
     const bool late = (offer.until <= now.mono || in_vain) && !moves_.is_leaving(client_id) &&
                       !moves_.is_streaming(client_id);
     if (gone) ++moved_;
-    if (late && !gone) ++refused_[client_id];
+    // A node also declines until its own duplicate has been merged and its forwarding entry has ended.
+    const bool is_premature =
+        late && now.mono < begun_ + merge_wait && moves_.directory().row_at(offer.node, client_id);
+    if (late && !gone && !is_premature) ++refused_[client_id];
     it = gone || late ? offered_.erase(it) : std::next(it);
   }
 }
