@@ -446,7 +446,7 @@ class TwoNodes(SceneTest):
         for reader in readers[:10]:
             self.assertEqual(reader.wait_closed(), 0x8B)
             got[reader.client_id] += [m.payload.decode() for m in reader.messages]
-            again = resume(node2, reader.client_id, version=5, properties={"session_expiry": 600})
+            again = resume(node2, reader.client_id, version=5, keepalive=0, properties={"session_expiry": 600})
             again._released = reader._released
             self.assertTrue(again.session_present, reader.client_id)
             readers[readers.index(reader)] = again
@@ -456,7 +456,7 @@ class TwoNodes(SceneTest):
         node1.wait_text("sessions, 0 stay on this node")
         for index in range(10, 20):
             readers[index] = resume(
-                node2, readers[index].client_id, version=5, properties={"session_expiry": 600}
+                node2, readers[index].client_id, version=5, keepalive=0, properties={"session_expiry": 600}
             )
             self.assertTrue(readers[index].session_present)
         for reader in readers:
