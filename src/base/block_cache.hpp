@@ -1,5 +1,5 @@
 #pragma once
-// A per-thread cache of small freed blocks, reused for messages and frames.
+// A per-thread cache of small freed blocks.
 
 #include <array>
 #include <cstddef>
@@ -23,20 +23,31 @@ class BlockCache {
   BlockCache& operator=(const BlockCache&) = delete;
 
   static void* allocate(std::size_t bytes) {
-    const std::size_t index = class_of(bytes);
-    if (index >= class_count)
-      return is_large(bytes) ? LargeBlockCache::allocate(bytes) : ::operator new(bytes);
-    return here != nullptr && here->lists_[index] != nullptr ? here->take(index)
-                                                             : ::operator new(bytes_of(index));
+    if (void* block = reuse(bytes)) return block;
+    return is_large(bytes) ? LargeBlockCache::allocate(bytes) : ::operator new(capacity_for(bytes));
   }
   /// Releases a block; `bytes` is the size that was allocated.
   static void release(void* block, std::size_t bytes) {
+    if (keep(block, bytes)) return;
+    is_large(bytes) ? LargeBlockCache::release(block, bytes) : ::operator delete(block);
+  }
+
+  /// A cached block, or nullptr.
+  static void* reuse(std::size_t bytes) {
+    if (bytes > block_bytes_max || here == nullptr) return nullptr;
     const std::size_t index = class_of(bytes);
-    if (index >= class_count)
-      return is_large(bytes) ? LargeBlockCache::release(block, bytes) : ::operator delete(block);
-    if (here == nullptr || here->kept_bytes_ >= kept_bytes_max) return ::operator delete(block);
+    return here->lists_[index] != nullptr ? here->take(index) : nullptr;
+  }
+  /// Caches a block that has capacity_for(bytes). False: the caller must free it.
+  static bool keep(void* block, std::size_t bytes) {
+    if (bytes > block_bytes_max || here == nullptr || here->kept_bytes_ >= kept_bytes_max) return false;
+    const std::size_t index = class_of(bytes);
     here->lists_[index] = new (block) Block{here->lists_[index]};
     here->kept_bytes_ += bytes_of(index);
+    return true;
+  }
+  static constexpr std::size_t capacity_for(std::size_t bytes) {
+    return bytes > block_bytes_max ? bytes : bytes_of(class_of(bytes));
   }
   /// Returns the calling thread's cached blocks to malloc.
   static void trim();
@@ -49,6 +60,7 @@ class BlockCache {
 
   // Classes are the sizes that glibc hands out, so rounding up costs no memory.
   static constexpr std::size_t class_count = 64;
+  static constexpr std::size_t block_bytes_max = class_count * 16 - 8;
   static constexpr std::size_t class_of(std::size_t bytes) { return (bytes + 7) / 16; }
   static constexpr bool is_large(std::size_t bytes) { return bytes >= LargeBlockCache::block_bytes_min; }
   static constexpr std::size_t bytes_of(std::size_t index) { return index * 16 + 8; }

@@ -35,5 +35,17 @@ TEST(BlockCache, KeepsSmallBlocksOfAnySizeUpToItsLimit) {
   EXPECT_EQ(BlockCache::kept_bytes(), 0U);
 }
 
+TEST(BlockCache, ReusesABlockOnlyForSizesThatFitIntoIt) {
+  const BlockCache cache;
+  for (std::size_t freed = 0; freed < 1100; ++freed) {
+    ASSERT_GE(BlockCache::capacity_for(freed), freed);
+    BlockCache::release(BlockCache::allocate(freed), freed);
+    EXPECT_EQ(BlockCache::reuse(BlockCache::capacity_for(freed) + 1), nullptr);
+    // Rounding up must not wrap around.
+    EXPECT_EQ(BlockCache::reuse(SIZE_MAX), nullptr);
+    BlockCache::trim();
+  }
+}
+
 }  // namespace
 }  // namespace meshmq

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "base/assert.hpp"
+#include "base/block_cache.hpp"
 #include "base/hash.hpp"
 
 namespace meshmq {
@@ -83,7 +84,7 @@ std::size_t parent_bucket(std::size_t bucket) {
 }  // namespace
 
 void PackedMap::Block::release() {
-  if (--owners == 0) ::operator delete(this);
+  if (--owners == 0) BlockCache::release(this, sizeof(Block) + bytes);
 }
 
 inline std::size_t PackedMap::bucket_of(std::uint64_t hash) const {
@@ -177,7 +178,7 @@ void PackedMap::replace(std::size_t bucket, std::initializer_list<std::string_vi
   }
   std::uint32_t bytes = 0;
   for (const std::string_view part : parts) bytes += static_cast<std::uint32_t>(part.size());
-  auto* block = new (::operator new(sizeof(Block) + bytes)) Block{1, bytes};
+  auto* block = new (BlockCache::allocate(sizeof(Block) + bytes)) Block{1, bytes};
   char* end = reinterpret_cast<char*>(block + 1);
   for (const std::string_view part : parts) end = std::copy(part.begin(), part.end(), end);
   buckets_[bucket] = IntrusivePtr<Block>::adopt(block);

@@ -21,6 +21,11 @@ target_link_libraries(meshmq_server PUBLIC meshmq_commit)
 
 add_executable(meshmq main.cpp)
 target_link_libraries(meshmq PRIVATE meshmq_server)
+# Sanitizers need their own operator new.
+if(NOT MESHMQ_SANITIZE)
+  target_sources(meshmq PRIVATE operator_new.cpp)
+  set_source_files_properties(operator_new.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endif()
 # A worker that wakes finds the processor's caches cold: what a message runs through lies together, on fewer pages.
 if(LLD_PROGRAM AND CMAKE_BUILD_TYPE STREQUAL "Release")
   set(order ${CMAKE_SOURCE_DIR}/cmake/hot_functions.txt)

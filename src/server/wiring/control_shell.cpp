@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/block_cache.hpp"
 #include "net/io/clock.hpp"
 #include "sasl/password_hash.hpp"
 #include "server/disk/node_store.hpp"
@@ -19,6 +20,7 @@ ControlShell::ControlShell(asio::io_context& io, std::span<net::WorkerThread* co
     : io_(io), workers_(workers.begin(), workers.end()), pool_(pool), save_(std::move(save)) {}
 
 void ControlShell::run_loop(net::StepMeter& steps) {
+  const BlockCache blocks;
   net::StepMeter::restart();
   while (io_.run_one() != 0) steps.end_step(net::monotonic_us());
 }

@@ -15,6 +15,7 @@
 #include "admin/monitor/metrics.hpp"
 #include "admin/monitor/os_monitor.hpp"
 #include "admin/monitor/sys_topics.hpp"
+#include "base/block_cache.hpp"
 #include "cluster/contract/routine_frame.hpp"
 #include "discovery/provider.hpp"
 #include "mesh/mesh.hpp"
@@ -476,6 +477,7 @@ void NodeProcess::Impl::tick(std::chrono::microseconds late) {
   });
   open_listeners_when_ready();
   former_.tick(*context_);
+  BlockCache::trim();
 }
 
 void NodeProcess::Impl::sample() {
