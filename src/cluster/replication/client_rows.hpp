@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 
 #include "base/cursor.hpp"
 #include "base/hash.hpp"
@@ -39,6 +40,8 @@ class ClientRows {
   virtual std::optional<ClientRow> erase(ClientKey key, Slot slot) = 0;
   /// The rows of a node that has left are erased in slices. Lookups must not find them meanwhile.
   virtual void set_hidden(Slot, bool /*hidden*/) {}
+  /// Loads the rows of these keys into the processor's cache.
+  virtual void prefetch_rows(std::span<const ClientKey>) const {}
   struct Entry {
     ClientKey key = 0;
     Slot slot;

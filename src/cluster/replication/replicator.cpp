@@ -1,7 +1,7 @@
 #include "cluster/replication/replicator.hpp"
 
 #include <algorithm>
-#include <array>
+#include <boost/container/static_vector.hpp>
 #include <utility>
 #include <vector>
 
@@ -249,24 +249,25 @@ void Replicator::handle(const std::string& node, const wire::Append& frame) {
     return;
   }
   in.sync_requested = false;
-  std::uint64_t seq = frame.first_seq;
-  for (const LogEntry& entry : frame.entries) {
-    if (seq == in.applied + 1) {
-      apply(*peer, node, entry);
-      in.applied = seq;
-    }
-    ++seq;
+  for (std::size_t i = 0; i < frame.entries.size(); ++i) {
+    if (i % RouteWriter::prefetch_batch == 0) prefetch(std::span(frame.entries).subspan(i));
+    if (frame.first_seq + i != in.applied + 1) continue;
+    apply(*peer, node, frame.entries[i]);
+    ++in.applied;
   }
   in.ack_due = true;
 }
 
-void Replicator::prefetch_routes(std::span<const LogEntry> rows) const {
-  std::array<std::string_view, RouteWriter::prefetch_batch> filters;
-  std::size_t found = 0;
-  for (const LogEntry& row : rows.first(std::min(rows.size(), filters.size()))) {
-    if (row.table == LogEntry::Table::routes) filters[found++] = row.key;
+/// In large tables every row is a cache miss. This overlaps the misses of the next rows.
+void Replicator::prefetch(std::span<const LogEntry> rows) const {
+  boost::container::static_vector<std::string_view, RouteWriter::prefetch_batch> filters;
+  boost::container::static_vector<ClientKey, RouteWriter::prefetch_batch> clients;
+  for (const LogEntry& row : rows.first(std::min(rows.size(), RouteWriter::prefetch_batch))) {
+    if (row.table == LogEntry::Table::routes) filters.emplace_back(row.key);
+    if (row.table == LogEntry::Table::clients) clients.push_back(ByteReader(row.key).u64());
   }
-  routes_.prefetch_rows(std::span(filters).first(found));
+  if (!filters.empty()) routes_.prefetch_rows({filters.data(), filters.size()});
+  if (!clients.empty()) clients_.prefetch_rows({clients.data(), clients.size()});
 }
 
 void Replicator::handle(const std::string& node, const wire::SnapshotPart& frame) {
@@ -283,7 +284,7 @@ void Replicator::handle(const std::string& node, const wire::SnapshotPart& frame
   }
   if (!in.snapshot || frame.incarnation != in.incarnation) return;
   for (std::size_t i = 0; i < frame.rows.size(); ++i) {
-    if (i % RouteWriter::prefetch_batch == 0) prefetch_routes(std::span(frame.rows).subspan(i));
+    if (i % RouteWriter::prefetch_batch == 0) prefetch(std::span(frame.rows).subspan(i));
     apply(*peer, node, frame.rows[i]);
   }
   if (!frame.last) {

@@ -156,7 +156,7 @@ class Replicator {
 
   void send(const std::string& node, const wire::Frame& frame);
 
-  void prefetch_routes(std::span<const LogEntry> rows) const;
+  void prefetch(std::span<const LogEntry> rows) const;
   void request_sync(const std::string& node, Peer& peer, std::uint64_t incarnation);
   void apply(Peer& peer, const std::string& node, const LogEntry& entry);
   void count(wire::TableSums& sums, LogEntry::Table table, RowChange change);

@@ -13,7 +13,7 @@ constexpr std::size_t first_filters_bytes_max = 8 * 1024 * 1024;
 
 void FirstFilters::add(std::string_view filter) {
   if (limit_ && filter >= *limit_) return;
-  // Both copies of the route table add it, and emplace() would allocate for the second one too.
+  // A filter is added once for each copy of the route table, and emplace() would allocate each time.
   const auto next = filters_.lower_bound(filter);
   if (next != filters_.end() && *next == filter) return;
   filters_.emplace_hint(next, filter);

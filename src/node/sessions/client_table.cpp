@@ -43,6 +43,13 @@ std::optional<ClientRow> ClientTable::exchange(ClientKey key, Slot slot,
   return earlier;
 }
 
+void ClientTable::prefetch_rows(std::span<const ClientKey> keys) const {
+  std::vector<std::string_view> packed;
+  packed.reserve(keys.size());
+  for (const ClientKey& key : keys) packed.push_back(as_packed(key));
+  holders_.prefetch_rows(packed);
+}
+
 std::size_t ClientTable::holder_count(ClientKey key) const {
   if (!hidden_.empty()) return holders(key).size();
   return holders_.find(as_packed(key)).size() / holder_bytes;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,7 @@ class ClientTable {
   std::vector<Holder> holders(ClientKey key) const;
   void for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const;
   Cursor<cluster::ClientRows::Entry> scan() const;
+  void prefetch_rows(std::span<const ClientKey> keys) const;
   bool contains(ClientKey key) const { return holder_count(key) > 0; }
   bool is_contested(ClientKey key) const { return holder_count(key) > 1; }
   std::size_t size() const { return size_; }

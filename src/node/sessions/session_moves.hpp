@@ -104,6 +104,9 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   }
   std::optional<ClientRow> erase(ClientKey key, Slot slot) override { return directory_.erase(key, slot); }
   void set_hidden(Slot slot, bool hidden) override { directory_.set_hidden(slot, hidden); }
+  void prefetch_rows(std::span<const ClientKey> keys) const override {
+    directory_.table().prefetch_rows(keys);
+  }
   Cursor<Entry> scan() const override { return directory_.table().scan(); }
 
   // --- inspection
