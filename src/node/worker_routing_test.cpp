@@ -297,5 +297,27 @@ TEST_F(PublishCommit, AHintIsReplayedAfterAFailoverAndErasedOnlyWhenAllNodesHave
   EXPECT_EQ(rows(broker::RowKind::hint), 0);
 }
 
+TEST_F(PublishCommit, FlappingLinksDoNotRepeatTheHintsUntilThePromotionEnds) {
+  lose_b();
+  publish();
+  commit();
+  SessionPlacement wave{.complete = false,
+                        .missing = {"b@h"},
+                        .promoted = {"b@h"},
+                        .replay_targets = {c.slot},
+                        .promoting = true};
+  for (std::size_t change = 0; change < 4; ++change) {
+    wave.stale_routes = wave.partitioned = std::vector<std::string>(change % 2, "c@h");
+    place(wave);
+    exchange_frames(c);
+  }
+  EXPECT_EQ(c.received.size(), 1U);
+
+  wave.promoting = false;
+  place(wave);
+  exchange_frames(c);
+  EXPECT_EQ(c.received.size(), 2U);
+}
+
 }  // namespace
 }  // namespace meshmq::node

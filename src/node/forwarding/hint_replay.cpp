@@ -16,6 +16,17 @@ bool is_among(const std::string& node, const std::vector<std::string>& nodes) {
   return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
 
+/// Offering all hints again is expensive, and not every change needs it.
+bool calls_for_new_offers(SessionPlacement before, const SessionPlacement& after) {
+  before.replica_nodes = after.replica_nodes;
+  // A promotion slows its node down, whose links then seem to break and heal. Its end repeats the offers.
+  if (after.promoting) {
+    before.stale_routes = after.stale_routes;
+    before.partitioned = after.partitioned;
+  }
+  return before != after;
+}
+
 }  // namespace
 
 void HintReplay::add(broker::JournalHint hint) {
@@ -90,10 +101,8 @@ void HintReplay::update_located() {
 }
 
 void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement) {
-  SessionPlacement before = *std::exchange(placement_, std::move(placement));
-  // Offers do not depend on this node's replicas, and repeating all of them is expensive.
-  before.replica_nodes = placement_->replica_nodes;
-  if (std::exchange(placed_, true) && before == *placement_) return;
+  const auto before = std::exchange(placement_, std::move(placement));
+  if (std::exchange(placed_, true) && !calls_for_new_offers(*before, *placement_)) return;
   update_located();
   last_offers_.clear();
   for (auto& [node, box] : boxes_) box.offered = 0;

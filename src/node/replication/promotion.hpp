@@ -19,7 +19,7 @@
 namespace meshmq::node {
 
 /// One replica is promoted at a time. It is erased when this node's own journal and replicas have all of it.
-/// Its sessions start in waves: in a large replica those that clients wait for and the recently connected
+/// Sessions start in waves: in a large replica those that clients wait for and the recently connected
 /// ones, then those with short queues, then the rest. While it is being read, a second reader fetches the
 /// sessions that clients ask for, which start in *express* waves. Thread rule: one owner.
 ///
