@@ -42,14 +42,15 @@ def often_called(profile: str) -> set[str]:
     return {name for name, count in calls.items() if count >= CALLS_MIN}
 
 
-def send_messages(origin: MeshNode, destination: MeshNode, qos: int) -> None:
+def send_messages(origin: MeshNode, destination: MeshNode, qos: int, retain: bool) -> None:
     command = [origin.programs / "meshmq_bench", "p2p", "--pairs", PAIRS, "-n", MESSAGES, "--rate", 50, "--qos", qos]
     command += ["--pub-to", f"127.0.0.1:{origin.port}", "--sub-to", f"127.0.0.1:{destination.port}"]
+    command += ["--retain"] if retain else []
     subprocess.run([*map(str, command), "--connect-timeout", "60"], stdout=subprocess.DEVNULL, check=True)
 
 
 def hot_functions(programs: pathlib.Path) -> list[str]:
-    """Those of one node come first, then those of the hop."""
+    """Those of one node come first, then those of the hop, then those of retained updates."""
     names: list[str] = []
     epmd_port = free_port()
     with tempfile.TemporaryDirectory(prefix="meshmq-hot-") as directory, contextlib.ExitStack() as running:
@@ -59,8 +60,9 @@ def hot_functions(programs: pathlib.Path) -> list[str]:
         other.ctl("cluster", "join", one.name)
         for node in nodes:
             node.tell("instrumentation", "on")
-        for destination, qos in ((one, 1), (one, 0), (other, 1), (other, 0)):
-            send_messages(one, destination, qos)
+        loads = [(one, 1, False), (one, 0, False), (other, 1, False), (other, 0, False), (one, 1, True)]
+        for destination, qos, retain in loads:
+            send_messages(one, destination, qos, retain)
             for node in nodes:
                 names += sorted(often_called(node.profile()).difference(names))
     defined = defined_functions(programs / "meshmq")
