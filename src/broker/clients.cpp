@@ -261,11 +261,15 @@ std::size_t Clients::send_away(std::size_t count, Now now) {
   return sent;
 }
 
-void Clients::shut_down(Now now) {
+std::vector<std::string> Clients::shut_down(Now now) {
+  std::vector<std::string> persistent;
   world_.channels.for_each([&](Channel& channel) {
     if (!is_open(channel.state) && channel.state != ChannelState::waiting) return;
+    if (channel.session != nullptr && channel.session->expiry_s != 0)
+      persistent.push_back(channel.session->client_id.str());
     closing_.close(channel, CloseReason::shutting_down, ReasonCode::server_shutting_down, now);
   });
+  return persistent;
 }
 
 }  // namespace meshmq::broker

@@ -51,8 +51,9 @@ class Clients {
   void pause(bool on, Now now);
   /// Closes up to `count` connections, with 0x9C for MQTT 5 clients. Returns how many; sessions are kept.
   std::size_t send_away(std::size_t count, Now now);
-  /// Closes all connections; MQTT 5 clients receive 0x8B ([MQTT5 3.14.2.1]).
-  void shut_down(Now now);
+  /// Closes all connections; MQTT 5 clients receive 0x8B ([MQTT5 3.14.2.1]). Returns the client ids of their
+  /// persistent sessions.
+  std::vector<std::string> shut_down(Now now);
 
  private:
   Channel* connected(std::string_view client_id);

@@ -28,11 +28,25 @@ class FailoverWaves(SceneTest):
         self.assertLess(waves[0], OFFLINE / 4)
         self.assertEqual(replica.client("device", clean=False).receive_payloads(1), ["reboot"])
 
+    def test_a_short_handover_takes_the_sessions_of_connected_clients_so_that_none_causes_a_failover(self):
+        nodes = self.scene.cluster(2, settings={"cluster.handover_wait": "5s", "cluster.handover_rate": 1})
+        primary, replica = sorted(nodes, key=lambda node: node.name)
+        leave_sessions(primary, [f"asleep{number}" for number in range(10)], "command")
+        primary.client("online", clean=False).subscribe("command", qos=1)
+        wait_for_replica(primary, replica, "online")
+        primary.stop()
+        replica.client("controller").publish("command", "reboot", qos=1)
+        self.assertIn("online", replica.ctl("clients", "list").out)
+        self.assertEqual(replica.client("online", clean=False).receive_payloads(1), ["reboot"])
+        self.assertNotIn("Failover", replica.log())
+
     def stop_and_fail_over(self):
-        """The handover takes sessions in alphabetical order, and does not get beyond the fillers."""
+        """The handover takes connected clients in alphabetical order, and does not get beyond the fillers."""
         nodes = self.scene.cluster(2, settings={"cluster.handover_wait": "3s", "cluster.handover_rate": 1})
         primary, replica = sorted(nodes, key=lambda node: node.name)
-        leave_sessions(primary, [*(f"filler{number}" for number in range(10)), "returning", "sleeping"], "command")
+        leave_sessions(primary, ["returning", "sleeping"], "command")
+        for number in range(10):
+            primary.client(f"filler{number}", clean=False)
         watcher = replica.client("watcher")
         watcher.subscribe("status", qos=1)
         watcher.timeout = 60

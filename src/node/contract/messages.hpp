@@ -235,6 +235,7 @@ struct SentAway {
 /// Answer to ShutDown: all connections are closed.
 struct ClientsGone {
   WorkerIndex worker;
+  std::vector<std::string> client_ids{};  ///< of those with a persistent session
 };
 /// Answer to SnapshotSessions; empty when all sessions are done.
 struct SessionsSnapshotted {

@@ -23,6 +23,11 @@ void CleanStop::enter(Stage stage, Now now) {
   since_ = now.mono;
 }
 
+void CleanStop::handle(const ClientsGone& m, Now) {
+  waiting_for_.erase(m.worker.value);
+  handover_.prefer(m.client_ids);
+}
+
 void CleanStop::handle(const SessionsSnapshotted& m, Now) {
   if (stage_ != Stage::sessions || m.worker.value != saving_worker_) return;
   asked_ = false;

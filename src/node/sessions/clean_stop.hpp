@@ -60,7 +60,7 @@ class CleanStop final : public ControlPart {
   bool begun() const { return stage_ != Stage::none; }
   bool over() const { return stage_ == Stage::over; }
   /// A worker's clients are gone.
-  void handle(const ClientsGone& m, Now) { waiting_for_.erase(m.worker.value); }
+  void handle(const ClientsGone& m, Now now);
   void handle(const SessionsSnapshotted& m, Now now);
   void write_rows(Now now) override;
 

@@ -27,6 +27,8 @@ void SessionHandover::list() {
       continue;
     if (refusals(client_id) < tries_max) waiting_.push_back(std::move(client_id));
   }
+  std::stable_partition(waiting_.begin(), waiting_.end(),
+                        [this](const std::string& client_id) { return preferred_.contains(client_id); });
   std::reverse(waiting_.begin(), waiting_.end());
 }
 
@@ -53,9 +55,10 @@ void SessionHandover::offer_more(Now now) {
   const auto age = static_cast<std::size_t>((now.mono - begun_).count());
   // An initial burst, so that a small node need not wait.
   allowed_ = std::max<std::size_t>(config_.handover_rate / 10, 1) + config_.handover_rate * age / 1000;
-  // Reconnecting clients go first: one that misses the deadline causes a failover of all that remain.
-  if (moves_.leaving_count() >= under_way_max) return;
+  // Other sessions must not compete with the clients that are reconnecting.
+  const bool is_busy = moves_.leaving_count() >= under_way_max;
   while (!waiting_.empty() && made_ < allowed_ && offered_.size() < under_way_max) {
+    if (is_busy && !preferred_.contains(waiting_.back())) return;
     const std::string client_id = std::move(waiting_.back());
     waiting_.pop_back();
     if (!moves_.has_session(client_id)) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <map>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "base/log.hpp"
@@ -32,6 +33,11 @@ class SessionHandover {
 
   /// A session counts as promoted until its client connects.
   enum class Scope : std::uint8_t { all, lanes_and_promoted };
+  /// These sessions go first. Their clients are about to reconnect, and one whose session has stayed behind
+  /// causes a failover of all that remain.
+  void prefer(const std::vector<std::string>& client_ids) {
+    preferred_.insert(client_ids.begin(), client_ids.end());
+  }
   /// For no longer than `wait`.
   void begin(Duration wait, Now now, Scope scope = Scope::all);
   /// True: finished or timed out. The remaining sessions stay here.
@@ -50,6 +56,7 @@ class SessionHandover {
   SessionMoves& moves_;
   Logger log_;
   std::vector<std::string> waiting_;  ///< client ids, the next one last
+  std::unordered_set<std::string> preferred_;
   struct Offer {
     std::string node;
     TimePoint until{};  ///< the offer's time-out

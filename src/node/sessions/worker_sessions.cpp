@@ -211,13 +211,11 @@ void WorkerSessions::handle(const RestoreWill& m, Now) {
 }
 
 void WorkerSessions::handle(const ShutDown&, Now now) {
-  worker_.broker.clients().shut_down(now);
-  owes_goodbye_ = true;
+  goodbye_ = ClientsGone{worker_.self, worker_.broker.clients().shut_down(now)};
 }
 
 void WorkerSessions::say_goodbye() {
-  owes_goodbye_ = false;
-  worker_.ports.to_control(ClientsGone{worker_.self});
+  worker_.ports.to_control(*std::exchange(goodbye_, std::nullopt));
 }
 
 void WorkerSessions::handle(const SnapshotSessions& m, Now now) {

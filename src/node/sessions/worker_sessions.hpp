@@ -78,7 +78,7 @@ class WorkerSessions final : public broker::SessionPort {
   /// The sessions are being saved for a shutdown and must not change.
   bool frozen() const { return frozen_; }
   /// All clients are disconnected; the node may stop once their wills have arrived.
-  bool owes_goodbye() const { return owes_goodbye_; }
+  bool owes_goodbye() const { return goodbye_.has_value(); }
   void say_goodbye();
 
  private:
@@ -105,9 +105,9 @@ class WorkerSessions final : public broker::SessionPort {
   bool failover_pending_ = false;  ///< then a node that is alone must ask too
   bool all_members_run_ = true;
   bool promoting_ = false;
-  bool owes_goodbye_ = false;
   bool fenced_ = false;
   bool frozen_ = false;
+  std::optional<ClientsGone> goodbye_;
   bool restoring_ = false;
 };
 
