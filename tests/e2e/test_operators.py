@@ -183,7 +183,7 @@ class Strangers(SceneTest):
         # The last one waits; it comes in when others go.
         clients[-1].settimeout(0.3)
         self.assertRaises(socket.timeout, clients[-1].recv, 4)
-        for connection in clients[:150]:
+        for connection in clients[:-20]:
             connection.close()
         clients[-1].settimeout(PATIENCE)
         self.assertEqual(clients[-1].recv(4), b"\x20\2\0\0")
