@@ -53,6 +53,24 @@ TEST_F(LargeJoin, ChangesDuringTheSnapshotArriveWithoutARepair) {
   EXPECT_TRUE(b.machine->replicator().sums_of("a") == a.machine->replicator().own_sums());
 }
 
+TEST_F(LargeJoin, ARepeatedRequestDoesNotRestartTheSnapshot) {
+  add_routes();
+  b.machine->join(OperationId(1), "a", world.now);
+  keep_changing(30);
+  const auto change = world.on_turn;
+  bool repeated = false;
+  world.on_turn = [&] {
+    change();
+    EXPECT_FALSE(b.machine->replicator().has_stale_rows("a")) << "a second snapshot has begun";
+    if (b.routes->size() == 0 || std::exchange(repeated, true)) return;
+    // The busy node has sent this before it read the first part.
+    a.machine->link_frame("b", wire::encode(wire::SyncRequest{}), world.now);
+  };
+  world.settle(Duration(1000));
+  EXPECT_TRUE(repeated);
+  EXPECT_TRUE(b.table() == a.table());
+}
+
 TEST_F(LargeJoin, SharedRowsComeInSlicesAndWaitForASlowPeer) {
   add_rows();
   a.congested = true;

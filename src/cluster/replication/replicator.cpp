@@ -331,10 +331,13 @@ void Replicator::handle(const std::string& node, const wire::SyncRequest& frame,
   Peer* peer = find_up(node);
   if (peer == nullptr) return;
   Outgoing& out = peer->out;
+  // A busy peer repeats its request before it reads the answer. Starting over would cost both nodes a scan of
+  // all tables, and make them busier.
+  if (out.requested_at == frame.seq) return;
+  out.requested_at.reset();
   const auto reusable = std::exchange(out.snapshot, nullptr);  // by start_snapshot()
   out.parts_in_flight = 0;
   out.goal = log_.last();
-  // A repeated request does not say that the replica is damaged, as the first one may have.
   if (!out.awaits_snapshot && frame.incarnation == incarnation_ && log_.holds_after(frame.seq)) {
     out.streaming = true;
     out.sent = frame.seq;
@@ -344,6 +347,7 @@ void Replicator::handle(const std::string& node, const wire::SyncRequest& frame,
     return log_begins();
   }
   out.log_begins = std::move(log_begins);
+  out.requested_at = frame.seq;
   start_snapshot(node, *peer);
 }
 
@@ -414,6 +418,7 @@ void Replicator::handle(const std::string& node, const wire::Ack& frame) {
   Peer* peer = find_up(node);
   if (peer == nullptr || frame.incarnation != incarnation_ || !peer->out.streaming) return;
   peer->out.acknowledged = std::max(peer->out.acknowledged, std::min(frame.seq, log_.last()));
+  peer->out.requested_at.reset();
 }
 
 void Replicator::send_entries() {

@@ -142,6 +142,8 @@ class Replicator {
     std::uint64_t goal = 0;      ///< last() at the time of its request
     std::uint64_t snapshot_seq = 0;
     bool awaits_snapshot = false;
+    /// The position in the request that a snapshot answers, until the peer has acknowledged all of it.
+    std::optional<std::uint64_t> requested_at{};
     std::function<void()> log_begins{};
     std::shared_ptr<const Snapshot> snapshot;  ///< set while it streams out
     std::size_t parts_sent = 0;
