@@ -11,7 +11,6 @@ namespace {
 
 constexpr std::size_t piece_bytes = 256 * 1024;
 constexpr std::size_t tail_bytes_max = 32 * 1024 * 1024;
-constexpr Duration slow_replica_pause = std::chrono::seconds(30);
 
 std::string position_key() {
   return row_key(broker::RowKind::position, 0);
@@ -69,7 +68,7 @@ void ReplicationStreams::begin_term(Now now) {
 
 void ReplicationStreams::choose(std::vector<std::string> candidates, Now now) {
   if (!begun()) return;
-  std::erase_if(candidates, [this](const std::string& node) { return slow_.contains(node); });
+  slow_.rank(candidates);
   const Config& config = context_.config;
   const std::size_t wanted = std::max(config.session_copies, config.session_copies_min);
   candidates.resize(std::min(candidates.size(), wanted));
@@ -110,7 +109,7 @@ void ReplicationStreams::suspend(const std::string& node, Now now) {
 
 bool ReplicationStreams::expects_resume() const {
   return std::ranges::any_of(suspended_, [this](const auto& item) {
-    return slow_.contains(item.first) &&
+    return slow_.is_silent(item.first) &&
            context_.cluster.has_feature(item.first, cluster::wire::feature_resume);
   });
 }
@@ -129,7 +128,7 @@ void ReplicationStreams::release(const std::string& node, Now now) {
 }
 
 void ReplicationStreams::peer_down(const std::string& node, Now now) {
-  if (slow_.erase(node) != 0) context_.changed = true;
+  if (slow_.forget(node)) context_.changed = true;
   suspend(node, now);
 }
 
@@ -153,12 +152,11 @@ void ReplicationStreams::advance(Now now) {
     lag_ = std::max(lag_, waited);
     if (waited < replica_timeout || is_worth_waiting_for(node, waited)) continue;
     context_.log.warning("Replica node {} is not responding; choosing another replica node", node);
-    slow_[node] = now.mono + slow_replica_pause;
+    slow_.timed_out(node, now);
     suspend(node, now);
   }
   trim_tail(now);
-  if (std::erase_if(slow_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
-    context_.changed = true;
+  if (slow_.expire(now)) context_.changed = true;
   if (!settled_ && begun() && !context_.changed && first_term_change_ <= committed())
     settled_ = context_.changed = true;
 }
@@ -186,7 +184,7 @@ ReplicaId ReplicationStreams::complete_replica(const std::string& node) const {
 // ---------------------------------------------------------------- catching up
 
 void ReplicationStreams::handle(const std::string& node, const replica_wire::Position& f, Now now) {
-  if (slow_.erase(node) != 0) context_.changed = true;
+  if (slow_.responded(node)) context_.changed = true;
   const auto it = streams_.find(node);
   if (it == streams_.end()) return;
   Stream& stream = it->second;
@@ -297,7 +295,7 @@ void ReplicationStreams::send(const std::string& node, Stream& stream, std::stri
 }
 
 void ReplicationStreams::handle(const std::string& node, const replica_wire::Replicated& f) {
-  if (slow_.erase(node) != 0) context_.changed = true;
+  if (slow_.responded(node)) context_.changed = true;
   const auto it = streams_.find(node);
   if (it == streams_.end() || it->second.replica != f.replica) return;
   Stream& stream = it->second;

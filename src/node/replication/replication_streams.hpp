@@ -9,6 +9,7 @@
 
 #include "node/replication/journal_tail.hpp"
 #include "node/replication/replication_context.hpp"
+#include "node/replication/slow_replica_nodes.hpp"
 #include "node/replication/term_gate.hpp"
 
 namespace meshmq::node {
@@ -133,7 +134,7 @@ class ReplicationStreams final : public JournalReplication {
   bool may_close_ = false;
   bool closed_ = false;  ///< by a shutdown
   std::map<std::string, Stream> streams_;
-  std::map<std::string, TimePoint> slow_;  ///< replaced nodes, and when they are eligible again
+  SlowReplicaNodes slow_;
   std::map<std::string, Suspended> suspended_;
   JournalTail tail_;
   Duration lag_{0};

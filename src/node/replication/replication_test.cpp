@@ -316,6 +316,31 @@ TEST_F(ReplicationStreamsTest, ASilentReplicaIsDroppedAndANewTermPrecedesTheComm
   EXPECT_TRUE(streams.chosen().empty());
 }
 
+TEST_F(ReplicationStreamsTest, ANodeThatIsLateTwiceBecomesTheLastChoice) {
+  using Nodes = std::vector<std::string>;
+  replicate_to({"a@h"});
+  join("b@h");
+  const auto answer_late = [this] {
+    change();
+    write();
+    now = after(2);
+    streams.advance(now);
+    ASSERT_TRUE(streams.chosen().empty());
+    streams.handle("a@h", replica_wire::Replicated{});
+    streams.choose({"a@h", "b@h"}, now);
+  };
+  answer_late();
+  EXPECT_EQ(streams.chosen(), Nodes{"a@h"});
+  answer_late();
+  EXPECT_EQ(streams.chosen(), Nodes{"b@h"});
+  streams.choose({"a@h"}, now);
+  EXPECT_EQ(streams.chosen(), Nodes{"a@h"}) << "a slow replica is better than none";
+  streams.release("a@h", now);
+  streams.advance(after(300));
+  streams.choose({"a@h", "b@h"}, after(300));
+  EXPECT_EQ(streams.chosen(), Nodes{"a@h"});
+}
+
 TEST_F(ReplicationStreamsTest, ALargeJournalWaitsLongerForABusyReplica) {
   replicate_to({"a@h", "busy@h"});
   JournalChanges changes{WorkerIndex(0), std::make_shared<broker::JournalBatch>()};
