@@ -217,7 +217,9 @@ class Endpoint:
         """Method, a parameter and a header of each request that a client causes."""
         self.test.service.requests.clear()
         self.publish("t", username="bob", password="pw")
-        return [(one.method, "only" in one.params, one.headers["x"]) for one in self.test.service.requests]
+        # The nodes of other rows may be fetching their JWKS.
+        caused = [one for one in self.test.service.requests if one.path != "/keys"]
+        return [(one.method, "only" in one.params, one.headers["x"]) for one in caused]
 
     def after_change(self, act):
         """What `act` sees after the service has changed its mind."""
