@@ -283,6 +283,20 @@ void move_behind_silent_partition(Combined& run) {
   run.wait(10_s);
 }
 
+/// The only node that could tell the publisher's node of the partition stops before that node notices it.
+void stop_beside_silent_partition(Combined& run) {
+  const std::string witness = run.node_of(0);
+  const std::string hidden = node_after(run, witness, 1);
+  const std::string publishers = node_after(run, witness, 2);
+  run.visit(1, publishers, true);
+  run.wait(500_ms);
+  run.partition(publishers, hidden, 9_s);
+  run.visit(0, hidden, true);
+  run.wait(100_ms);
+  run.stop(witness, [&run, witness] { run.scheduler.after(8_s, [&run, witness] { run.start(witness); }); });
+  run.wait(24_s);
+}
+
 /// Fallbacks are refused while the hints for a missing node are full, and their subscriber moves meanwhile.
 void move_while_fallbacks_wait(Combined& run) {
   const std::string missing = node_after(run, run.node_of(0), 2);
@@ -488,6 +502,7 @@ std::vector<Regression> regressions() {
       {"group_behind_silent_partition",
        {{"exclusive", "api"}, "crashes", 3, 1},
        move_behind_silent_partition},
+      {"stop_beside_silent_partition", {{"qos0"}, "crashes", 3, 0}, stop_beside_silent_partition},
       {"fallback_after_move", {{"sink", "small_hints"}, "crashes", 3, 0}, move_while_fallbacks_wait},
       {"partition_during_move", {{"qos0"}, "crashes", 2, 0}, partition_during_move},
       {"group_hints_after_pause",

@@ -32,6 +32,23 @@ bool PartialPartitions::may_fail_over(const std::string& node) const {
   });
 }
 
+/// Silence is not enough: the node, or the one that relayed its reports, may have crashed or stopped.
+bool PartialPartitions::has_ended(const std::string& node, const Partition& partition, Now now) const {
+  cluster::Cluster& cluster = context_.cluster;
+  if (!cluster.membership().is_member(node)) return true;
+  // On a new link, the node's report can precede its routes.
+  const bool is_confirmed =
+      !partition.witness.empty() && cluster.seen_by_all(node) && cluster.replicator().in_sync_with(node);
+  const bool is_back =
+      cluster.running(node) && (is_confirmed || partition.until + silent_link_max <= now.mono);
+  const bool is_located = is_back || replica_reports_.is_promoted(node);
+  return partition.until <= now.mono && is_located && !may_fail_over(node);
+}
+
+void PartialPartitions::heard_from(const std::string& node) {
+  if (const auto it = partitions_.find(node); it != partitions_.end()) it->second.witness = node;
+}
+
 void PartialPartitions::review(Now now) {
   if (!replica_reports_.any_durable()) return;
   const std::string& self = context_.config.name;
@@ -43,26 +60,21 @@ void PartialPartitions::review(Now now) {
       const replica_wire::Report* direct = replica_reports_.report_of(link.first);
       if (link.second == self && reporter != self &&
           (direct == nullptr || !direct->broken_links.contains(link)))
-        partitioned_until_[link.first] = now.mono + echo_wait;
+        partitions_[link.first] = {now.mono + echo_wait, reporter};
     }
   }
-  std::erase_if(partitioned_until_, [&](const auto& item) {
-    const auto& [node, until] = item;
-    // Silence is not enough: the node, or the one that relayed its reports, may have crashed.
-    const bool is_back = context_.cluster.running(node) &&
-                         (context_.cluster.seen_by_all(node) || until + silent_link_max <= now.mono);
-    const bool is_located = is_back || replica_reports_.is_promoted(node);
-    return !context_.cluster.membership().is_member(node) ||
-           (until <= now.mono && is_located && !may_fail_over(node));
-  });
+  for (auto& [node, partition] : partitions_) {
+    if (!context_.cluster.running(partition.witness)) partition.witness.clear();
+  }
+  std::erase_if(partitions_, [&](const auto& item) { return has_ended(item.first, item.second, now); });
   if (broken_links != known_) context_.changed = true;
   known_ = std::move(broken_links);
 }
 
 std::vector<std::string> PartialPartitions::partitioned() const {
   std::vector<std::string> nodes;
-  nodes.reserve(partitioned_until_.size());
-  for (const auto& [node, until] : partitioned_until_) nodes.push_back(node);
+  nodes.reserve(partitions_.size());
+  for (const auto& [node, partition] : partitions_) nodes.push_back(node);
   return nodes;
 }
 

@@ -23,6 +23,8 @@ class PartialPartitions {
   PartialPartitions(ReplicationContext& context, const ReplicaReports& reports, FailoverPolicy& failover)
       : context_(context), replica_reports_(reports), failover_(failover) {}
 
+  /// A report of that node has arrived.
+  void heard_from(const std::string& node);
   void review(Now now);
   /// This node's broken links, and those that its peers report as their own.
   const BrokenLinks& known() const { return known_; }
@@ -30,14 +32,21 @@ class PartialPartitions {
   std::vector<std::string> partitioned() const;
 
  private:
+  struct Partition {
+    TimePoint until{};
+    /// The running node whose reports would show it if the link were still broken; empty: there is none.
+    std::string witness;
+  };
+
   BrokenLinks own_broken(Now now);
   bool may_fail_over(const std::string& node) const;
+  bool has_ended(const std::string& node, const Partition& partition, Now now) const;
 
   ReplicationContext& context_;
   const ReplicaReports& replica_reports_;
   FailoverPolicy& failover_;
   BrokenLinks known_;
-  std::map<std::string, TimePoint> partitioned_until_;  ///< until when
+  std::map<std::string, Partition> partitions_;
 };
 
 }  // namespace meshmq::node

@@ -199,6 +199,7 @@ void SessionReplication::receive(const std::string& node, replica_wire::Report& 
       f.replicas, [](const ReplicaInfo& replica) { return replica.state >= ReplicaInfo::State::promoting; });
   replica_reports_.receive(node, std::move(f));
   held_.primary_reported(node);
+  partitions_.heard_from(node);
   // At once: a restored session that ended before the decision would publish its will a second time.
   if (replica_reports_.has_survivor()) assign_wills();
   review_due_ = true;

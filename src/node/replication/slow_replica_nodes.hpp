@@ -11,9 +11,9 @@
 
 namespace meshmq::node {
 
-/// A node that paused once gets its replica back as soon as it responds. One that is late again is overloaded,
-/// and each return to it would stall the publishers and discard the replica that took its place. Thread rule:
-/// one owner.
+/// A node that paused once gets its replica back as soon as it responds. One that is late again is
+/// overloaded, and each return to it would stall the publishers and discard the replica that took its place.
+/// Thread rule: one owner.
 class SlowReplicaNodes {
  public:
   /// A node that stays silent is tried again after this time.
