@@ -43,7 +43,7 @@ class SlowReplicaNodes {
   /// Removes the silent candidates, and moves those that were late repeatedly to the end.
   void rank(std::vector<std::string>& candidates) const {
     std::erase_if(candidates, [this](const std::string& node) { return is_silent(node); });
-    std::ranges::stable_partition(candidates, [this](const std::string& node) {
+    std::stable_partition(candidates.begin(), candidates.end(), [this](const std::string& node) {
       return !nodes_.contains(node) || !nodes_.at(node).repeatedly;
     });
   }
