@@ -1,5 +1,5 @@
-# One program per door through which strangers' bytes come in. In the tree of `make fuzz`, clang's, they look for new
-# inputs; in the address sanitizer's tree they run what is known once more (replay.cpp), as the test fuzz.replay.
+# One program per parser of untrusted input. Built by `make fuzz` with Clang, they search for new inputs. In the
+# AddressSanitizer build they replay the known ones (replay.cpp), as the test fuzz.replay.
 
 add_custom_target(fuzzers)
 # Each of these is a few files that have nothing to do with each other.
@@ -24,7 +24,7 @@ add_library(fuzzed_config INTERFACE)
 add_library(fuzzed_jwt INTERFACE)
 add_library(fuzzed_wire INTERFACE)
 if(MESHMQ_FUZZ)
-  # Only what the fuzzers need of the larger rooms is compiled by clang.
+  # Clang compiles only what the fuzzers need of the larger modules.
   file(GLOB_RECURSE config_sources CONFIGURE_DEPENDS ${src}/config/*.cpp)
   list(FILTER config_sources EXCLUDE REGEX "_test\\.cpp$")
   target_sources(fuzzed_config INTERFACE ${config_sources} ${src}/url/url.cpp)
@@ -62,7 +62,11 @@ meshmq_fuzzer(jwt DEPS meshmq_broker meshmq_sasl fuzzed_jwt)
 meshmq_fuzzer(hocon DEPS meshmq_hocon)
 meshmq_fuzzer(emqx5_export DEPS meshmq_broker meshmq_erldist meshmq_hocon meshmq_sasl ZLIB::ZLIB
               SOURCES ${src}/admin/data/emqx5_export.cpp ${src}/admin/data/emqx5_tables.cpp
-                      ${src}/admin/data/mnesia_backup.cpp ${src}/admin/data/tar_archive.cpp)
+                      ${src}/admin/data/mnesia_backup.cpp ${src}/admin/data/tar_archive.cpp
+                      ${src}/admin/context/accounts.cpp ${src}/node/access/api_accounts.cpp)
+# Of the last two files it needs only the names of roles. Their other functions would pull in the whole node.
+target_compile_options(fuzz_emqx5_export PRIVATE -ffunction-sections)
+target_link_options(fuzz_emqx5_export PRIVATE -Wl,--gc-sections)
 meshmq_fuzzer(config DEPS meshmq_front meshmq_hocon meshmq_rule meshmq_topic fuzzed_config)
 
 # Writes first inputs, in the encoders' own words: fuzz_seeds DIRECTORY
