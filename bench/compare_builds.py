@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Instructions per delivery or request of several builds, side by side, counted by callgrind.
 
-usage: compare_builds.py BIN_DIRECTORY...
+The table is only printed, unless --out names a file.
 """
 
+import argparse
 import base64
 import contextlib
 import http.client
@@ -15,6 +16,7 @@ import tempfile
 
 from brokers import free_port
 from instructions import CountedNode
+from report import Report, add_out
 
 LOADS = {
     "1 to 1, QoS 0": "p2p -q 0 -n 40000",
@@ -48,14 +50,18 @@ def measure(programs: str) -> dict[str, float]:
             return counts | {"GET /api/v4/metrics": count_request(node, "/api/v4/metrics")}
 
 
-def main(builds: list[str]) -> None:
-    columns = [measure(programs) for programs in builds]
-    print(f"| Instructions | {' | '.join(builds)} |\n|---|{'---:|' * len(builds)}")
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("builds", nargs="+", metavar="BIN_DIRECTORY")
+    add_out(parser)
+    options = parser.parse_args()
+    report = Report("Compiler flags", "Instructions in user space per delivery or request, counted by callgrind.")
+    columns = [measure(programs) for programs in options.builds]
+    report.table("Load", *(f"`{programs}`" for programs in options.builds))
     for row in columns[0]:
-        print(f"| {row} |", *(f"{column[row]:,.0f} |" for column in columns))
+        report.row(row, *(f"{column[row]:,.0f}" for column in columns))
+    report.write(options.out)
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    main(sys.argv[1:])
+    main()
