@@ -14,10 +14,12 @@ class TaskLimit(SceneTest):
         host = self.scene.host(alone=True)
         # RocksDB looks for its files with access(2), which ignores capabilities.
         self.scene.directory.chmod(0o755)
+        # LeakSanitizer needs a task of its own at exit.
+        environment = self.scene.environment | {"ASAN_OPTIONS": "detect_leaks=0"}
 
         def meshmq(launcher, *words):
             command = [*AS_USER, *launcher, BIN / "meshmq", *words, "--data-dir", self.scene.directory / "data"]
-            return host.run(command, timeout=90, check=False, env=self.scene.environment, cwd="/")
+            return host.run(command, timeout=90, check=False, env=environment, cwd="/")
 
         for tasks in itertools.count(3):
             started = meshmq(["prlimit", f"--nproc={tasks}"], "start", "--set=node.workers=2")
