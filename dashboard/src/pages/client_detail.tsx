@@ -50,6 +50,7 @@ function Subscriptions({ id }: { id: string }) {
   const found = useQuery({ queryKey: key, queryFn: () => get<Subscription[]>(path("subscriptions", id)) });
   return (
     <div className="stack">
+      <strong>{t("clients.subscriptions")}</strong>
       <DataTable
         label={t("clients.subscriptions")}
         rows={found.data?.data}
