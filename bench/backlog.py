@@ -152,7 +152,9 @@ def main() -> int:
     options = parser.parse_args()
     if not 8 <= options.payload <= 1_000_000 or options.messages < 1:
         parser.error("--payload must be from 8 to 1,000,000, and --messages at least 1")
-    about = f"{options.messages:,} QoS 1 messages of {options.payload:,} bytes on 10,000 topics, for one client."
+    about = f"""{options.messages:,} QoS 1 messages of {options.payload:,} bytes on 10,000 topics, for one client,
+    without queue limits. Growth is a node's peak resident memory during a step, less its resident memory before the
+    fill. The last column is the size of the session store of each running node."""
     report = Report("A long offline queue", about)
     with tempfile.TemporaryDirectory(prefix="meshmq-backlog-") as name, contextlib.ExitStack() as stack:
         epmd_port = free_port()
@@ -165,9 +167,11 @@ def main() -> int:
             node.ctl("cluster", "join", nodes[0].name)
         largest = measure(options, nodes, report)
     report.add("")
-    report.text(f"The largest growth of a node's resident memory is {largest / 1e6:,.0f} MB.")
+    exceeded = largest > options.limit * 1e6
+    verdict = f"{'above' if exceeded else 'within'} this benchmark's limit of {options.limit:g} MB"
+    report.text(f"The largest growth of a node's resident memory is {largest / 1e6:,.0f} MB, {verdict}.")
     report.write(place(options, options.messages == parser.get_default("messages")))
-    return int(largest > options.limit * 1e6)
+    return int(exceeded)
 
 
 if __name__ == "__main__":
