@@ -64,8 +64,9 @@ meshmq_fuzzer(emqx5_export DEPS meshmq_broker meshmq_erldist meshmq_hocon meshmq
               SOURCES ${src}/admin/data/emqx5_export.cpp ${src}/admin/data/emqx5_tables.cpp
                       ${src}/admin/data/mnesia_backup.cpp ${src}/admin/data/tar_archive.cpp
                       ${src}/admin/context/accounts.cpp ${src}/node/access/api_accounts.cpp)
-# Of the last two files it needs only the names of roles. Their other functions would pull in the whole node.
-target_compile_options(fuzz_emqx5_export PRIVATE -ffunction-sections)
+# Of the last two files it needs only the names of roles. Their other functions would pull in the whole node,
+# and so would the type information for the vptr check.
+target_compile_options(fuzz_emqx5_export PRIVATE -ffunction-sections -fno-sanitize=vptr)
 target_link_options(fuzz_emqx5_export PRIVATE -Wl,--gc-sections)
 meshmq_fuzzer(config DEPS meshmq_front meshmq_hocon meshmq_rule meshmq_topic fuzzed_config)
 
