@@ -64,11 +64,11 @@ build: node-deps
 
 package: package-deps
 	@tools/package.sh
-	@tools/package_portable.sh
+	@tools/release/package_portable.sh
 
 # Needs root, a mirror, and some minutes: not part of `make test`.
 package-test: deps
-	@built=$$(tools/package_portable.sh) && \
+	@built=$$(tools/release/package_portable.sh) && \
 	  packaging/test/test_archive.py $$(echo "$$built" | tail -1) $(if $(ROOT),--root $(ROOT)/oldest)
 	@built=$$(tools/package.sh) && \
 	  packaging/test/test_package.py $$(echo "$$built" | tail -1) $(if $(ROOT),--root $(ROOT)/newest)
@@ -79,9 +79,9 @@ upgrade-test:
 # Builds the last release, or FROM=VERSION, into build/releases/, unless EARLIER_BIN names its programs.
 rolling-upgrade-test: test-deps build
 	@earlier=$(if $(EARLIER_BIN),$(abspath $(EARLIER_BIN)),$$(tools/build_release.sh $(FROM))) && \
-	  export MESHMQ_EARLIER_BIN=$$earlier MESHMQ_BIN=$(abspath $(BIN)) && \
-	  python3 tests/e2e/test_upgrade.py && python3 tests/e2e/test_upgrade_sinks.py && \
-	  python3 tests/e2e/test_upgrade_queues.py
+	  export PYTHONPATH=$(CURDIR)/tests/e2e MESHMQ_EARLIER_BIN=$$earlier MESHMQ_BIN=$(abspath $(BIN)) && \
+	  python3 tests/e2e/upgrades/test_upgrade.py && python3 tests/e2e/upgrades/test_upgrade_sinks.py && \
+	  python3 tests/e2e/upgrades/test_upgrade_queues.py
 
 released-tests: test-deps
 	@$(CONFIGURE)
@@ -90,7 +90,7 @@ released-tests: test-deps
 
 # Helm and Kubernetes are not in Debian: they come from conda-forge, or from KUBE_BIN. Not part of `make test`.
 kubernetes-tools:
-	@tools/install_kubernetes.sh $(KUBE_BIN)
+	@tools/install/install_kubernetes.sh $(KUBE_BIN)
 
 chart-test: deps build kubernetes-tools
 	@$(WITH_KUBERNETES) python3 tests/kubernetes/test_chart.py
@@ -170,7 +170,7 @@ bench: build
 	@python3 bench/compare.py --bin $(BIN)
 
 docs: deps
-	@tools/build_docs.sh
+	@tools/site/build_docs.sh
 
 format:
 	@git ls-files '*.cpp' '*.hpp' | xargs clang-format -i
@@ -178,7 +178,7 @@ format:
 
 lint: deps
 	@cmake --preset debug >/dev/null
-	@python3 tools/lint.py --build build/debug
+	@MYPYPATH=tools:bench python3 tools/lint.py --build build/debug
 	@cd dashboard && npm run --silent check
 
 clean:

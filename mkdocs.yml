@@ -1,4 +1,4 @@
-# The manual as a site: run tools/build_docs.sh. It must build with MkDocs 1.4 and Material 8.2 (Debian 12) and later.
+# The manual as a site: run tools/site/build_docs.sh. It must build with MkDocs 1.4 and Material 8.2 (Debian 12) and later.
 # The navigation is the table under "Documentation" in README.md.
 site_name: MeshMQ
 site_description: Manual of MeshMQ, a clustered MQTT broker
@@ -7,7 +7,7 @@ strict: true
 use_directory_urls: false
 
 hooks:
-  - tools/site_hooks.py
+  - tools/site/site_hooks.py
 
 theme:
   name: material

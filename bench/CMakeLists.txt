@@ -44,8 +44,8 @@ if(NOT MESHMQ_SANITIZE)
   set_tests_properties(bench.workloads PROPERTIES LABELS e2e TIMEOUT 300)
 endif()
 
-add_executable(bare_relay EXCLUDE_FROM_ALL bare_relay.cpp)
-add_executable(bare_grpc EXCLUDE_FROM_ALL bare_grpc.cpp)
+add_executable(bare_relay EXCLUDE_FROM_ALL peers/bare_relay.cpp)
+add_executable(bare_grpc EXCLUDE_FROM_ALL peers/bare_grpc.cpp)
 target_link_libraries(bare_grpc PRIVATE nghttp2)
 
 # Other compilers and processors count otherwise.

@@ -24,8 +24,8 @@ from functools import partial
 from typing import TypeVar
 
 from brokers import BenchError, MeshNode, free_port
-from durable_brokers import UNMODERATED, AnyDurable, installed, started
-from durable_loads import (
+from lib.durable_brokers import UNMODERATED, AnyDurable, installed, started
+from lib.durable_loads import (
     connected,
     half_asleep,
     kills,

@@ -16,7 +16,7 @@ from collections.abc import Callable
 
 from backlog import PATIENCE, SETTINGS, fill, replica_of, subscribe_and_leave
 from brokers import BenchError, MeshNode, free_port, wait_until
-from fleet_sockets import connect_packet, publish_packet, subscribe_packet
+from lib.fleet_sockets import connect_packet, publish_packet, subscribe_packet
 from report import Report, add_out, place
 from restart import ROOT, kill
 

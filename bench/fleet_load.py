@@ -13,9 +13,9 @@ import struct
 import sys
 import time
 
-from fleet_ledger import Ledger
-from fleet_sockets import CONNACK, KEEPALIVE_SECONDS, MAX_HANDSHAKES, Client, Pool
-from fleet_sockets import connect_packet, publish_packet, subscribe_packet
+from lib.fleet_ledger import Ledger
+from lib.fleet_sockets import CONNACK, KEEPALIVE_SECONDS, MAX_HANDSHAKES, Client, Pool
+from lib.fleet_sockets import connect_packet, publish_packet, subscribe_packet
 
 PUBLISH, PUBACK, SUBACK = 3, 4, 9
 PINGREQ = b"\xc0\0"

@@ -4,8 +4,8 @@ import collections
 import unittest
 from unittest import mock
 
-from fleet_ledger import Ledger, latency
-from fleet_sockets import publish_packet, split_packets
+from lib.fleet_ledger import Ledger, latency
+from lib.fleet_sockets import publish_packet, split_packets
 from soak import Sample, check_flat
 
 

@@ -19,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from backlog import message, split_publishes
 from brokers import BenchError, MeshNode, free_port
-from queue_peers import BATCH, PAYLOAD_BYTES, WINDOW, NatsQueue, RabbitQueue, WorkQueue
+from lib.queue_peers import BATCH, PAYLOAD_BYTES, WINDOW, NatsQueue, RabbitQueue, WorkQueue
 from report import Report, add_out, place
 from restart import ROOT, connect, packet, text
 

@@ -10,8 +10,8 @@ import time
 from collections.abc import Iterator
 
 from brokers import BenchError
-from fleet import Fleet, cpu_seconds, parse_options, run
-from fleet_ledger import latency
+from lib.fleet import Fleet, cpu_seconds, parse_options, run
+from lib.fleet_ledger import latency
 from fleet_load import OFFLINE_SAMPLE
 from report import Report, place
 from restart import private_bytes

@@ -11,7 +11,7 @@ import pathlib
 import time
 from typing import NamedTuple
 
-from fleet import Fleet, cpu_seconds, parse_options, run
+from lib.fleet import Fleet, cpu_seconds, parse_options, run
 from report import Report, place
 from restart import private_bytes
 

@@ -15,10 +15,10 @@ import tempfile
 import time
 from collections.abc import Sequence
 
-from durable_brokers import installed
+from lib.durable_brokers import installed
 from report import ROOT, Report, Steal, add_out, place
-from workload_brokers import MESHMQ, Certificates, Product, Site, debian_peers, given, kill, meshmq
-from workload_loads import WORKLOADS, Load, Round, Workload
+from lib.workload_brokers import MESHMQ, Certificates, Product, Site, debian_peers, given, kill, meshmq
+from lib.workload_loads import WORKLOADS, Load, Round, Workload
 
 # A round that takes less than this many times --seconds is repeated even when the time is up.
 SHORT_ROUND = 1.5

@@ -36,7 +36,7 @@ if(MESHMQ_FUZZ)
     INTERFACE ${src}/cluster/forwarding/forward.cpp ${src}/cluster/forwarding/forward_wire.cpp
               ${src}/cluster/contract/membership.cpp ${src}/cluster/contract/wire.cpp
               ${src}/node/replication/replica_wire.cpp ${src}/node/tables/plain_rows.cpp
-              ${src}/node/exclusive/exclusive_rows.cpp ${src}/node/sessions/session_wire.cpp ${src}/node/wills/will_rows.cpp)
+              ${src}/node/exclusive/exclusive_rows.cpp ${src}/node/sessions/moves/session_wire.cpp ${src}/node/wills/will_rows.cpp)
 else()
   target_link_libraries(fuzzed_config INTERFACE meshmq_config)
   target_link_libraries(fuzzed_jwt INTERFACE meshmq_access)

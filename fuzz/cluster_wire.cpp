@@ -9,7 +9,7 @@
 #include "mqtt/message.hpp"
 #include "node/exclusive/exclusive_rows.hpp"
 #include "node/replication/replica_wire.hpp"
-#include "node/sessions/session_wire.hpp"
+#include "node/sessions/moves/session_wire.hpp"
 #include "node/wills/will_rows.hpp"
 
 namespace meshmq::fuzz {

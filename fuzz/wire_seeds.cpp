@@ -15,7 +15,7 @@
 #include "erldist/term.hpp"
 #include "mqtt/message.hpp"
 #include "node/exclusive/exclusive_rows.hpp"
-#include "node/sessions/session_wire.hpp"
+#include "node/sessions/moves/session_wire.hpp"
 #include "node/wills/will_rows.hpp"
 #include "seeds.hpp"
 

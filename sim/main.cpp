@@ -7,18 +7,18 @@
 #include <numeric>
 #include <vector>
 
-#include "sim/backends.hpp"
 #include "sim/balance.hpp"
 #include "sim/combined/combined.hpp"
 #include "sim/combined/regressions.hpp"
-#include "sim/deletions.hpp"
 #include "sim/exclusive.hpp"
-#include "sim/hanging.hpp"
 #include "sim/node_deaths.hpp"
-#include "sim/openings.hpp"
 #include "sim/order.hpp"
 #include "sim/race.hpp"
 #include "sim/restarts.hpp"
+#include "sim/scenarios/backends.hpp"
+#include "sim/scenarios/deletions.hpp"
+#include "sim/scenarios/hanging.hpp"
+#include "sim/scenarios/openings.hpp"
 #include "sim/simulation.hpp"
 
 namespace {

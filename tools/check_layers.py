@@ -53,7 +53,7 @@ def is_test(path):
 
 def inner_problem(path, target, inner):
     """What is wrong with an include between two parts of one room; None if nothing is."""
-    here, there = (p.parent.as_posix() for p in (path.relative_to("src"), pathlib.PurePath(target)))
+    here, there = ("/".join(p.parent.parts[:2]) for p in (path.relative_to("src"), pathlib.PurePath(target)))
     if here == there or "/" not in here or is_test(path):
         return None
     if here not in inner:

@@ -72,5 +72,5 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: make deps
-      - run: echo "MESHMQ_MONGOD=$(tools/install_mongodb.sh)" >>"$GITHUB_ENV"
+      - run: echo "MESHMQ_MONGOD=$(tools/install/install_mongodb.sh)" >>"$GITHUB_ENV"
       - run: make ${{ matrix.target }}

@@ -50,7 +50,7 @@ jobs:
         run: |
           apt-get install -y -qq ./build/packages/meshmq_*.deb
           packaging/test/three_nodes.sh /usr/bin "$(mktemp -d)" 1
-      - run: tools/collect_release.sh assets
+      - run: tools/release/collect_release.sh assets
       - name: Keep only the archive with the newer libraries
         if: matrix.debian == 12
         run: rm assets/*-linux-*

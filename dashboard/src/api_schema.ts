@@ -1,4 +1,4 @@
-// Generated from the OpenAPI document by `tools/check_api_types.py --update`. Do not edit.
+// Generated from the OpenAPI document by `tools/checks/check_api_types.py --update`. Do not edit.
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/sessions/evacuation.hpp"
+#include "node/sessions/departure/evacuation.hpp"
 
 namespace meshmq::sim {
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/prefetch.hpp"
-#include "broker/channel/hooking.hpp"
 #include "broker/channel/passes.hpp"
+#include "broker/channel/publish/hooking.hpp"
 #include "broker/channel/receiving.hpp"
 #include "broker/clients.hpp"
 #include "broker/explaining.hpp"

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/channel/closing.hpp"
-#include "broker/channel/subscribing.hpp"
+#include "broker/channel/connect/closing.hpp"
+#include "broker/channel/subscribe/subscribing.hpp"
 #include "broker/contract/client_info.hpp"
 
 namespace meshmq::broker {

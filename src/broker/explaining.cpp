@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/channel/publish_checks.hpp"
-#include "broker/channel/publishing.hpp"
-#include "broker/channel/session_acl.hpp"
+#include "broker/channel/publish/publish_checks.hpp"
+#include "broker/channel/publish/publishing.hpp"
+#include "broker/channel/subscribe/session_acl.hpp"
 #include "mqtt/encoder.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/channel/session_life.hpp"
+#include "broker/channel/connect/session_life.hpp"
 #include "broker/channel/world.hpp"
 #include "broker/contract/lane_name.hpp"
 #include "broker/transfer/arrival_buffer.hpp"

@@ -60,10 +60,6 @@ std::string encode_lookup(std::string_view alive) {
   return with_length(static_cast<char>(request_lookup) + std::string(alive));
 }
 
-std::string encode_names() {
-  return with_length(std::string(1, static_cast<char>(request_names)));
-}
-
 std::optional<Result<Registered>> decode_registered(std::string_view bytes) {
   ByteReader r(bytes);
   const std::uint8_t kind = r.u8();

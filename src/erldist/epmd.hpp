@@ -30,7 +30,6 @@ struct Registration {
 // --- requests, with their length in front
 std::string encode_register(std::string_view alive, const Registration& registration);
 std::string encode_lookup(std::string_view alive);
-std::string encode_names();
 
 // --- replies
 struct Registered {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "node/integration/integration.hpp"
-#include "node/sessions/evacuation.hpp"
-#include "node/sessions/session_handover.hpp"
-#include "node/sessions/succession.hpp"
+#include "node/sessions/departure/evacuation.hpp"
+#include "node/sessions/departure/session_handover.hpp"
+#include "node/sessions/departure/succession.hpp"
 
 namespace meshmq::node {
 

@@ -8,7 +8,7 @@
 #include "node/profiles.hpp"
 #include "node/retained_and_delayed.hpp"
 #include "node/route_listing.hpp"
-#include "node/sessions/evacuation.hpp"
+#include "node/sessions/departure/evacuation.hpp"
 #include "node/tables/operator_writes.hpp"
 #include "node/tables/shared_settings.hpp"
 #include "node/watches/watches.hpp"

@@ -13,7 +13,7 @@
 #include "node/contract/control_part.hpp"
 #include "node/discovery_driver.hpp"
 #include "node/restoring.hpp"
-#include "node/sessions/evacuation.hpp"
+#include "node/sessions/departure/evacuation.hpp"
 #include "node/tables/quarantine.hpp"
 
 namespace meshmq::node {

@@ -17,7 +17,7 @@
 #include "node/contract/ports.hpp"
 #include "node/discovery_driver.hpp"
 #include "node/part_list.hpp"
-#include "node/sessions/session_moves.hpp"
+#include "node/sessions/moves/session_moves.hpp"
 #include "node/tables/quarantine.hpp"
 
 namespace meshmq::node {

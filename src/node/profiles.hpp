@@ -13,7 +13,7 @@
 #include "node/contract/alarms.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
-#include "node/sessions/session_directory.hpp"
+#include "node/sessions/directory/session_directory.hpp"
 
 namespace meshmq::node {
 

@@ -17,8 +17,8 @@
 #include "node/contract/messages.hpp"
 #include "node/contract/ports.hpp"
 #include "node/replication/session_replication.hpp"
-#include "node/sessions/journal_store.hpp"
-#include "node/sessions/shutdown_snapshots.hpp"
+#include "node/sessions/departure/shutdown_snapshots.hpp"
+#include "node/sessions/store/journal_store.hpp"
 #include "node/tables/durable_tables.hpp"
 #include "node/tables/quarantine.hpp"
 

@@ -20,7 +20,7 @@
 #include "node/memory_guard.hpp"
 #include "node/own_routes.hpp"
 #include "node/retained/retained_lookups.hpp"
-#include "node/sessions/session_moves.hpp"
+#include "node/sessions/moves/session_moves.hpp"
 
 namespace meshmq::node {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/hash.hpp"
-#include "broker/channel/publishing.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "broker/observe/observation.hpp"
 #include "node/access/worker_access.hpp"
 #include "node/contract/hand_out.hpp"
@@ -14,9 +14,9 @@
 #include "node/integration/worker_integration.hpp"
 #include "node/quotas/worker_quotas.hpp"
 #include "node/retained/worker_retained.hpp"
+#include "node/sessions/moves/worker_move_preparation.hpp"
 #include "node/sessions/worker_sessions.hpp"
 #include "node/wills/worker_wills.hpp"
-#include "node/worker_move_preparation.hpp"
 #include "node/worker_reports.hpp"
 #include "node/worker_routing.hpp"
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
-#include "broker/channel/pacing.hpp"
-#include "broker/channel/publishing.hpp"
-#include "broker/channel/session_life.hpp"
+#include "broker/channel/connect/session_life.hpp"
+#include "broker/channel/publish/pacing.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "broker/clients.hpp"
 #include "broker/contract/home_worker.hpp"
 #include "broker/delivery/dispatcher.hpp"

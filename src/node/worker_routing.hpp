@@ -16,8 +16,8 @@
 #include "node/forwarding/hinted_handoff.hpp"
 #include "node/forwarding/publish_waits.hpp"
 #include "node/forwarding/worker_acks.hpp"
-#include "node/hint_handover.hpp"
 #include "node/queues/worker_queues.hpp"
+#include "node/sessions/departure/hint_handover.hpp"
 #include "node/shared/shared_routing.hpp"
 #include "node/wills/refuted_wills.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/channel/publishing.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "node/worker_routing.hpp"
 
 namespace meshmq::node {

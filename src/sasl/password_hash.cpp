@@ -71,10 +71,6 @@ std::string hash_password(const PasswordHashing& hashing, std::string_view passw
                      to_base64(salted_digest(used, salt, password)));
 }
 
-std::string salted_sha256_hash(std::string_view salt, std::string_view digest) {
-  return fmt::format("sha256${}${}", to_base64(salt), to_base64(digest));
-}
-
 bool password_fits(const std::string& hash, std::string_view password) {
   if (hash.starts_with(argon2_mark))
     return argon2id_verify(hash.c_str(), password.data(), password.size()) == ARGON2_OK;

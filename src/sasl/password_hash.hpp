@@ -20,8 +20,6 @@ inline constexpr std::size_t salt_bytes = 16;
 
 /// Text that names its scheme. `salt` is another one for each password. Slow by intention: milliseconds.
 std::string hash_password(const PasswordHashing& hashing, std::string_view password, std::string_view salt);
-/// The stored form of `digest`, the SHA-256 of `salt` followed by the password.
-std::string salted_sha256_hash(std::string_view salt, std::string_view digest);
 /// The check is as slow as hash_password(), and its time does not tell where the hashes differ. Hashes of
 /// mosquitto and those of import_hash() are read too; one that cannot be read fits no password.
 bool password_fits(const std::string& hash, std::string_view password);

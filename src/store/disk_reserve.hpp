@@ -19,7 +19,6 @@ class DiskReserve {
   bool take();
   /// Frees the reserve. Returns false if it was already freed.
   bool release();
-  bool is_held() const { return held_; }
   /// The free space of its file system; UINT64_MAX if unknown.
   std::uint64_t available() const;
 

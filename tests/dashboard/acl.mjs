@@ -1,6 +1,6 @@
 // usage: acl.mjs SCENE
 //
-// Edits ACL rules, imports users and shows a week of history. SCENE is JSON: see tests/e2e/browser_steps.py.
+// Edits ACL rules, imports users and shows a week of history. SCENE is JSON: see tests/e2e/support/browser_steps.py.
 
 import assert from "node:assert/strict";
 import { logInAs } from "./access.mjs";

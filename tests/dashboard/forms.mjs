@@ -1,6 +1,6 @@
 // usage: forms.mjs SCENE
 //
-// Resource and action forms, and the SQL editor. SCENE is JSON: see tests/e2e/test_dashboard_operating.py.
+// Resource and action forms, and the SQL editor. SCENE is JSON: see tests/e2e/browser/test_dashboard_operating.py.
 
 import assert from "node:assert/strict";
 import { logInAs } from "./access.mjs";

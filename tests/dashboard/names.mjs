@@ -1,6 +1,6 @@
 // usage: names.mjs SCENE
 //
-// Names that a browser treats specially in a path. SCENE is JSON: see tests/e2e/browser_steps.py.
+// Names that a browser treats specially in a path. SCENE is JSON: see tests/e2e/support/browser_steps.py.
 
 import { run } from "./run.mjs";
 

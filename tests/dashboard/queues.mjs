@@ -1,6 +1,6 @@
 // usage: queues.mjs SCENE
 //
-// Manages queues and looks into backlogs. SCENE is JSON: see tests/e2e/browser_steps.py.
+// Manages queues and looks into backlogs. SCENE is JSON: see tests/e2e/support/browser_steps.py.
 
 import { run } from "./run.mjs";
 

@@ -1,7 +1,7 @@
 // usage: refusals.mjs SCENE
 //
 // An operator finds out why messages are denied, using only the dashboard. The clients are on two other nodes.
-// SCENE is JSON: see tests/e2e/test_dashboard_refusals.py.
+// SCENE is JSON: see tests/e2e/browser/test_dashboard_refusals.py.
 
 import assert from "node:assert/strict";
 import { run } from "./run.mjs";

@@ -1,6 +1,6 @@
 // usage: rules.mjs SCENE
 //
-// Creates a webhook and a rule through the pages. SCENE is JSON: see tests/e2e/browser_steps.py.
+// Creates a webhook and a rule through the pages. SCENE is JSON: see tests/e2e/support/browser_steps.py.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";

@@ -1,7 +1,7 @@
 // usage: safety.mjs SCENE
 //
 // What the dashboard shows when a cluster is in trouble. It kills the scene's nodes. SCENE is JSON: see
-// tests/e2e/test_dashboard_operating.py.
+// tests/e2e/browser/test_dashboard_operating.py.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";

@@ -1,7 +1,7 @@
 // usage: tasks.mjs SCENE
 //
 // An operator's tasks without the API, the command line or a WebSocket listener. It kills a node. SCENE is JSON: see
-// tests/e2e/test_dashboard_tasks.py.
+// tests/e2e/browser/test_dashboard_tasks.py.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";

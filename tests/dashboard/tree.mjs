@@ -1,6 +1,6 @@
 // usage: tree.mjs SCENE
 //
-// The topic tree, and what viewers see of it. SCENE is JSON: see tests/e2e/test_dashboard_tree.py.
+// The topic tree, and what viewers see of it. SCENE is JSON: see tests/e2e/browser/test_dashboard_tree.py.
 
 import assert from "node:assert/strict";
 import { logInAs } from "./access.mjs";

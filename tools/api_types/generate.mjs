@@ -11,5 +11,5 @@ const isUsed = ([name]) => !/^V5(?!Queue|Backlog)/.test(name);
 const schemas = Object.fromEntries(Object.entries(components.schemas).filter(isUsed));
 const types = await openapiTS({ openapi, info, components: { schemas } });
 
-console.log("// Generated from the OpenAPI document by `tools/check_api_types.py --update`. Do not edit.\n");
+console.log("// Generated from the OpenAPI document by `tools/checks/check_api_types.py --update`. Do not edit.\n");
 process.stdout.write(astToString(types));

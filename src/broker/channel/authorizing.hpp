@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/channel/closing.hpp"
-#include "broker/channel/session_life.hpp"
-#include "broker/channel/timekeeping.hpp"
+#include "broker/channel/connect/closing.hpp"
+#include "broker/channel/connect/session_life.hpp"
+#include "broker/channel/connect/timekeeping.hpp"
 #include "broker/channel/world.hpp"
 #include "mqtt/decoder.hpp"
 

@@ -4,13 +4,13 @@
 #include <cstddef>
 #include <string_view>
 
-#include "broker/channel/acknowledging.hpp"
-#include "broker/channel/authenticating.hpp"
 #include "broker/channel/authorizing.hpp"
-#include "broker/channel/closing.hpp"
-#include "broker/channel/connecting.hpp"
-#include "broker/channel/publishing.hpp"
-#include "broker/channel/subscribing.hpp"
+#include "broker/channel/connect/authenticating.hpp"
+#include "broker/channel/connect/closing.hpp"
+#include "broker/channel/connect/connecting.hpp"
+#include "broker/channel/publish/acknowledging.hpp"
+#include "broker/channel/publish/publishing.hpp"
+#include "broker/channel/subscribe/subscribing.hpp"
 #include "broker/channel/throttling.hpp"
 #include "broker/channel/world.hpp"
 #include "mqtt/decoder.hpp"

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "broker/channel/pacing.hpp"
+#include "broker/channel/publish/pacing.hpp"
 #include "broker/channel/token_bucket.hpp"
 #include "broker/channel/world.hpp"
 #include "broker/contract/publish_refusal.hpp"

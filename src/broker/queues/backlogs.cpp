@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/channel/publishing.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "broker/channel/world.hpp"
 #include "broker/contract/lane_name.hpp"
 #include "broker/queues/served_queue.hpp"

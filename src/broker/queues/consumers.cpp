@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "broker/channel/closing.hpp"
-#include "broker/channel/session_acl.hpp"
+#include "broker/channel/connect/closing.hpp"
+#include "broker/channel/subscribe/session_acl.hpp"
 #include "broker/channel/world.hpp"
 
 namespace meshmq::broker {

@@ -1,6 +1,6 @@
 #include "broker/queues/served_queue.hpp"
 
-#include "broker/channel/publishing.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "broker/channel/world.hpp"
 #include "mqtt/properties.hpp"
 

@@ -16,8 +16,8 @@
 
 #include "base/assert.hpp"
 #include "broker/broker.hpp"
-#include "broker/channel/connecting.hpp"
-#include "broker/channel/publishing.hpp"
+#include "broker/channel/connect/connecting.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "broker/clients.hpp"
 #include "broker/explaining.hpp"
 #include "broker/transfer/session_transfer.hpp"

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/channel/session_life.hpp"
+#include "broker/channel/connect/session_life.hpp"
 #include "broker/channel/world.hpp"
 
 namespace meshmq::broker {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/channel/session_acl.hpp"
+#include "broker/channel/subscribe/session_acl.hpp"
 #include "broker/session/older_nodes.hpp"
 #include "topic/shared_filter.hpp"
 

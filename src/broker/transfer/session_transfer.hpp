@@ -17,9 +17,9 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "broker/channel/closing.hpp"
-#include "broker/channel/session_life.hpp"
-#include "broker/channel/subscribing.hpp"
+#include "broker/channel/connect/closing.hpp"
+#include "broker/channel/connect/session_life.hpp"
+#include "broker/channel/subscribe/subscribing.hpp"
 #include "broker/channel/world.hpp"
 #include "broker/transfer/arrival_buffer.hpp"
 #include "broker/transfer/backlog_transfer.hpp"

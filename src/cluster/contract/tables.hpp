@@ -1,6 +1,6 @@
 #pragma once
 // All replicated tables. Their numbers appear on the wire and on disk, and are never reused.
-// docs/wire/README.md lists them, and tools/check_wire_doc.py compares the two.
+// docs/wire/README.md lists them, and tools/checks/check_wire_doc.py compares the two.
 
 #include <algorithm>
 #include <array>

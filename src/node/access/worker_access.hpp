@@ -6,7 +6,7 @@
 
 #include "broker/channel/access.hpp"
 #include "broker/channel/authorizing.hpp"
-#include "broker/channel/connecting.hpp"
+#include "broker/channel/connect/connecting.hpp"
 #include "broker/contract/admission_port.hpp"
 #include "node/access/revocation.hpp"
 #include "node/contract/worker_context.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // All frames between the features of two nodes. They travel inside Message of the control protocol.
-// docs/wire/README.md documents them, and tools/check_wire_doc.py keeps the two lists equal.
+// docs/wire/README.md documents them, and tools/checks/check_wire_doc.py keeps the two lists equal.
 
 #include <algorithm>
 #include <array>

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/channel/subscribing.hpp"
+#include "broker/channel/subscribe/subscribing.hpp"
 #include "broker/contract/exclusive_port.hpp"
 #include "node/contract/worker_context.hpp"
 

@@ -1,7 +1,7 @@
 #include "node/forwarding/publish_waits.hpp"
 
 #include "base/assert.hpp"
-#include "broker/channel/publishing.hpp"
+#include "broker/channel/publish/publishing.hpp"
 
 namespace meshmq::node {
 

@@ -6,7 +6,7 @@
 #include <limits>
 #include <utility>
 
-#include "broker/channel/hooking.hpp"
+#include "broker/channel/publish/hooking.hpp"
 #include "topic/system_topic.hpp"
 
 namespace meshmq::node {

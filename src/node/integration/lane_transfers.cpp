@@ -1,6 +1,6 @@
 #include "node/integration/lane_transfers.hpp"
 
-#include "broker/channel/publishing.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "broker/lanes.hpp"
 #include "broker/session/older_nodes.hpp"
 

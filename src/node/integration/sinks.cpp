@@ -11,8 +11,8 @@
 #include "broker/contract/home_worker.hpp"
 #include "broker/contract/lane_name.hpp"
 #include "node/integration/dead_letter.hpp"
-#include "node/sessions/session_directory.hpp"
-#include "node/sessions/store_limit.hpp"
+#include "node/sessions/directory/session_directory.hpp"
+#include "node/sessions/store/store_limit.hpp"
 
 namespace meshmq::node {
 

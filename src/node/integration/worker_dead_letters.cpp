@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/channel/publishing.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "broker/lanes.hpp"
 #include "node/integration/dead_letter.hpp"
 #include "topic/system_topic.hpp"

@@ -3,7 +3,7 @@
 #include <utility>
 #include <variant>
 
-#include "broker/channel/publishing.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "broker/contract/topic_check.hpp"
 #include "broker/lanes.hpp"
 #include "broker/observe/observation.hpp"

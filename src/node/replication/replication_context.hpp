@@ -5,7 +5,7 @@
 
 #include "base/random.hpp"
 #include "node/replication/replica_wire.hpp"
-#include "node/sessions/journal_store.hpp"
+#include "node/sessions/store/journal_store.hpp"
 
 namespace meshmq::node {
 

@@ -1,10 +1,10 @@
 // A node's end and its next beginning.
 
-#include "node/sessions/clean_stop.hpp"
+#include "node/sessions/departure/clean_stop.hpp"
 
 #include <gtest/gtest.h>
 
-#include "node/sessions/session_wire.hpp"
+#include "node/sessions/moves/session_wire.hpp"
 #include "node/testing/control_harness.hpp"
 
 namespace meshmq::node {

@@ -1,4 +1,4 @@
-#include "node/sessions/evacuation.hpp"
+#include "node/sessions/departure/evacuation.hpp"
 
 #include <gtest/gtest.h>
 

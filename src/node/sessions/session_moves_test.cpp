@@ -1,4 +1,4 @@
-#include "node/sessions/session_moves.hpp"
+#include "node/sessions/moves/session_moves.hpp"
 
 #include <gtest/gtest.h>
 

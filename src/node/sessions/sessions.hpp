@@ -14,12 +14,12 @@
 #include "node/contract/messages.hpp"
 #include "node/contract/peer_gate.hpp"
 #include "node/contract/ports.hpp"
-#include "node/sessions/dedup_links.hpp"
-#include "node/sessions/flush_barriers.hpp"
-#include "node/sessions/move_gate.hpp"
-#include "node/sessions/move_preparation.hpp"
-#include "node/sessions/session_moves.hpp"
-#include "node/sessions/shutdown_snapshots.hpp"
+#include "node/sessions/departure/shutdown_snapshots.hpp"
+#include "node/sessions/moves/dedup_links.hpp"
+#include "node/sessions/moves/flush_barriers.hpp"
+#include "node/sessions/moves/move_gate.hpp"
+#include "node/sessions/moves/move_preparation.hpp"
+#include "node/sessions/moves/session_moves.hpp"
 #include "node/tables/store_writer.hpp"
 
 namespace meshmq::node {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/bytes.hpp"
-#include "broker/channel/connecting.hpp"
+#include "broker/channel/connect/connecting.hpp"
 #include "broker/clients.hpp"
 #include "broker/journal/journal_replay.hpp"
 #include "broker/lanes.hpp"

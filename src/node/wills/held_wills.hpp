@@ -8,7 +8,7 @@
 
 #include <deque>
 #include "node/contract/submissions.hpp"
-#include "node/sessions/session_moves.hpp"
+#include "node/sessions/moves/session_moves.hpp"
 #include "node/wills/will_rows.hpp"
 
 namespace meshmq::node {

@@ -16,7 +16,7 @@
 #include "node/contract/messages.hpp"
 #include "node/contract/ports.hpp"
 #include "node/contract/submissions.hpp"
-#include "node/sessions/session_moves.hpp"
+#include "node/sessions/moves/session_moves.hpp"
 #include "node/wills/clearing_wills.hpp"
 #include "node/wills/dead_wills.hpp"
 #include "node/wills/held_wills.hpp"

@@ -1,4 +1,4 @@
-{{/* One regular expression per line. Generated from the broker's schema by tools/check_chart_secrets.py. */}}
+{{/* One regular expression per line. Generated from the broker's schema by tools/checks/check_chart_secrets.py. */}}
 {{- define "meshmq.secretKeys" -}}
 node\.cookie
 node\.previous_cookie

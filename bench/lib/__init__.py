@@ -1,0 +1,1 @@
+"""Brokers, loads and fleets that the benchmark programs share."""

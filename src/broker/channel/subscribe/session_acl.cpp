@@ -1,0 +1,245 @@
+#include "broker/channel/subscribe/session_acl.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "broker/channel/refusal_reasons.hpp"
+#include "topic/shared_filter.hpp"
+
+namespace meshmq::broker {
+
+namespace {
+
+/// Uses the client's current rules, and the last ones while it is offline.
+class AclDeliveryFilter final : public DeliveryFilter {
+ public:
+  AclDeliveryFilter(World& world, Channel& channel) : world_(world), acl_(world.access.read_acl(channel)) {}
+
+  bool allows(const Session& session, std::string_view topic) override {
+    if (session.online) acl_ = world_.access.read_acl(*world_.channels.find(session.conn));
+    return acl_ && (acl_->may_subscribe(topic) || is_granted_automatically(world_.config, session, topic));
+  }
+
+ private:
+  World& world_;
+  ClientAclPtr acl_;
+};
+
+bool needs_delivery_filter(const Channel& channel) {
+  return channel.zone->acl_filter_delivery && channel.zone->enable_acl && !asks_per_topic(channel);
+}
+
+bool has_assigned_mountpoint(const Channel& channel) {
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  return cached_auth != nullptr && cached_auth->rights.mountpoint.has_value();
+}
+
+std::string_view without_group(std::string_view filter) {
+  const auto shared = topic::parse_shared(filter);
+  return shared ? shared->filter : filter;
+}
+
+/// As they are stored: mounted, shared ones with their group.
+std::vector<std::pair<std::string, mqtt::QoS>> stored_filters(const Session& session) {
+  std::vector<std::pair<std::string, mqtt::QoS>> filters;
+  for (const SubscriptionRef& ref : session.subscriptions)
+    filters.emplace_back(SubscriptionTable::filter_of(*ref.list), (*ref.list)[ref.index].options.qos());
+  if (!session.shared) return filters;
+  for (const SharedRef& ref : *session.shared)
+    filters.emplace_back(ref.group->name->text(), ref.group->members[ref.index].options.qos());
+  return filters;
+}
+
+bool all_below(const Session& session, std::string_view mountpoint) {
+  if (mountpoint.empty()) return true;
+  return std::ranges::all_of(stored_filters(session), [&](const auto& stored) {
+    return is_below_mountpoint(stored.first, mountpoint);
+  });
+}
+
+bool inflight_below(Session& session, std::string_view mountpoint) {
+  return std::ranges::all_of(session.inflight.in_order(), [&](const InflightEntry* entry) {
+    return !entry->outgoing.message || entry->outgoing.message->topic().starts_with(mountpoint);
+  });
+}
+
+/// Older versions store no mountpoint. It then follows from the zone and the user name, and the subscriptions
+/// and unacknowledged messages confirm it.
+bool has_other_mountpoint(Session& session, const Channel& channel, std::string_view mountpoint) {
+  if (session.knows_mountpoint()) return session.mountpoint() != mountpoint;
+  if (!all_below(session, mountpoint) || !inflight_below(session, mountpoint)) return true;
+  if (has_assigned_mountpoint(channel)) return false;
+  const std::string former =
+      expand_mountpoint(session.zone->mountpoint, session.client_id, session.username).value_or("");
+  return !former.empty() && former != mountpoint && all_below(session, former);
+}
+
+/// `topic` is a mounted topic or filter.
+bool acl_allows_reading(World& world, const Session& session, std::string_view topic, mqtt::QoS qos) {
+  const std::string_view mountpoint = session.mountpoint();
+  if (!session.online || !topic.starts_with(mountpoint)) return false;
+  topic.remove_prefix(mountpoint.size());
+  return is_granted_automatically(world.config, session, topic) ||
+         world.access.may_inherit(*world.channels.find(session.conn), topic, qos);
+}
+
+void revoke_subscription(World& world, Session& session, const std::string& filter) {
+  world.journal.unsubscribe(session, filter);
+  if (!topic::is_shared(filter)) {
+    if (world.subscriptions.unsubscribe(session, filter) == SubscriptionTable::Unsubscribed::was_last)
+      world.node.router.unroute(filter);
+    return;
+  }
+  if (const auto weight = world.groups.leave(session, filter)) world.node.router.share(filter, *weight);
+  if (topic::is_exclusive(filter)) world.node.exclusive.release(session.client_id, filter);
+}
+
+/// A group's message goes to another member.
+void revoke_message(World& world, Session& session, const Outgoing& outgoing, Now now) {
+  if (!outgoing.group || outgoing.qos == mqtt::QoS::at_most_once)
+    return world.delivery.drop_unauthorized(session, outgoing);
+  world.journal.give_back(session, outgoing, now);
+  world.node.router.redispatch(outgoing.message, outgoing.group->text());
+}
+
+/// All messages except those in the queue.
+void revoke_messages(World& world, Session& session, Now now) {
+  const auto denied = [&](const Outgoing& outgoing) {
+    return !may_inherit_message(world, session, outgoing);
+  };
+  for (InflightEntry* entry : session.inflight.in_order()) {
+    if (!entry->outgoing.message || !denied(entry->outgoing)) continue;
+    // [MQTT-4.8.2-5] A QoS 2 message that was sent goes to no other member.
+    if (entry->state == InflightState::awaiting_pubrec) entry->outgoing.group = {};
+    revoke_message(world, session, entry->outgoing, now);
+    session.inflight.remove(*entry);
+  }
+  if (const auto backlog = std::move(session.retained_backlog)) {
+    while (backlog->next() != nullptr) {
+      Outgoing outgoing = backlog->pop_front();
+      if (denied(outgoing)) continue;
+      if (!session.retained_backlog) session.retained_backlog = std::make_unique<RetainedBacklog>();
+      session.retained_backlog->push_back(std::move(outgoing));
+    }
+  }
+  if (session.arrival) {
+    Arrival& arrival = *session.arrival;
+    if (arrival.held) {
+      for (const Outgoing& outgoing : arrival.held->take_if(denied))
+        revoke_message(world, session, outgoing, now);
+    }
+    arrival.buffered_own -=
+        std::count_if(arrival.buffered.begin(), arrival.buffered.begin() + arrival.buffered_own, denied);
+    for (Outgoing& outgoing : std::exchange(arrival.buffered, {})) {
+      denied(outgoing) ? revoke_message(world, session, outgoing, now)
+                       : arrival.buffered.push_back(std::move(outgoing));
+    }
+  }
+  // Written together with the new user name, or a crash would bring the messages back under that name.
+  if (session.journal) world.journal.change_window(session, Urgency::urgent);
+}
+
+}  // namespace
+
+bool is_granted_automatically(const Config& config, const Session& session, std::string_view wanted) {
+  const topic::ClientNames names{session.client_id, session.username};
+  return std::ranges::any_of(config.auto_subscriptions, [&](const AutoSubscription& subscription) {
+    // As in an ACL rule, a name must not reach into the topics of another client or of the broker.
+    if (subscription.check_acl || topic::names_add_levels(subscription.filter, names)) return false;
+    const auto filter = subscription.filter_for(names, session.peername);
+    if (!filter || (filter->starts_with('$') && topic::starts_with_name(subscription.filter))) return false;
+    const std::string_view granted = without_group(*filter);
+    return granted.starts_with('$') == wanted.starts_with('$') && acl_filter_takes(granted, wanted, true);
+  });
+}
+
+std::string mountpoint_of(const Channel& channel, std::string_view client_id, std::string_view username) {
+  if (has_assigned_mountpoint(channel)) return *authorization_of(channel)->rights.mountpoint;
+  return expand_mountpoint(channel.zone->mountpoint, client_id, username).value_or("");
+}
+
+bool is_below_mountpoint(std::string_view filter, std::string_view mountpoint) {
+  return without_group(filter).starts_with(mountpoint);
+}
+
+Resumption resumption_of(World& world, const Channel& channel, std::string_view client_id,
+                         std::string_view username) {
+  Session* session = world.sessions.find(client_id);
+  if (session == nullptr || !channel.zone->reauthorize_sessions) return Resumption::keep;
+  if (has_other_mountpoint(*session, channel, mountpoint_of(channel, client_id, username)))
+    return Resumption::discard;
+  if (session->username.view() != username || session->zone->zone_name != channel.zone->zone_name ||
+      (filters_deliveries(*session) && !needs_delivery_filter(channel)))
+    return Resumption::reauthorize;
+  // Rules may name addresses. The same user must not lose subscriptions because a backend is failing, or
+  // because a filter was rewritten after it had been authorized.
+  if (authorization_of(channel) != nullptr || world.config.rewrite_subscribe) return Resumption::keep;
+  // The rules of another node or process may differ.
+  if (!session->attached_here) return Resumption::recheck;
+  return address_of(session->peername) == address_of(channel.peer->name) ? Resumption::keep
+                                                                         : Resumption::recheck;
+}
+
+std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mountpoint) {
+  std::vector<TopicUse> filters;
+  for (const auto& [filter, qos] : stored_filters(session)) {
+    if (is_below_mountpoint(filter, mountpoint))
+      filters.push_back({true, std::string(without_group(filter).substr(mountpoint.size())), qos});
+  }
+  return filters;
+}
+
+bool may_inherit_subscription(World& world, const Session& session, std::string_view filter, mqtt::QoS qos) {
+  if (session.online && filters_deliveries(session) && !topic::is_shared(filter))
+    return filter.starts_with(session.mountpoint());
+  return acl_allows_reading(world, session, without_group(filter), qos);
+}
+
+bool may_inherit_message(World& world, Session& session, const Outgoing& outgoing) {
+  if (acl_allows_reading(world, session, outgoing.message->topic(), outgoing.qos)) return true;
+  if (outgoing.group) return world.groups.contains(session, outgoing.group->text());
+  Outgoing copy = outgoing;
+  return world.dispatcher.reconsider(session, copy);
+}
+
+void reauthorize(World& world, Channel& channel, Resumption resumption, Now now) {
+  Session& session = *channel.session;
+  if (resumption == Resumption::keep) return authorize_queue(world, session, now);
+  std::size_t revoked = 0;
+  for (const auto& [filter, qos] : stored_filters(session)) {
+    if (may_inherit_subscription(world, session, filter, qos)) continue;
+    if (is_below_mountpoint(filter, session.mountpoint()))
+      log_acl_denial(world, channel, AclAction::subscribe,
+                     without_group(filter).substr(session.mountpoint().size()), {qos});
+    revoke_subscription(world, session, filter);
+    ++revoked;
+  }
+  if (revoked != 0) {
+    world.log.about(
+        about(session), LogLevel::warning,
+        "client '{}' ({}) with user name '{}' resumed a session and lost {} subscriptions that the "
+        "ACL denies it",
+        session.client_id, session.peername, session.username, revoked);
+  }
+  if (revoked != 0 || resumption == Resumption::reauthorize) revoke_messages(world, session, now);
+  authorize_queue(world, session, now);
+}
+
+void authorize_queue(World& world, Session& session, Now now) {
+  if (!session.has_waiting() || !session.zone->reauthorize_sessions) return;
+  const auto denied = [&](const Outgoing& outgoing) {
+    return !may_inherit_message(world, session, outgoing);
+  };
+  for (const Outgoing& outgoing : session.queue->take_if(denied))
+    revoke_message(world, session, outgoing, now);
+}
+
+void start_delivery_filter(World& world, Channel& channel) {
+  if (!needs_delivery_filter(channel)) return;
+  Session& session = *channel.session;
+  if (!session.view) session.view = std::make_unique<TopicView>();
+  session.view->filter = std::make_unique<AclDeliveryFilter>(world, channel);
+}
+
+}  // namespace meshmq::broker

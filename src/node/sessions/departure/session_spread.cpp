@@ -1,0 +1,172 @@
+#include "node/sessions/departure/session_spread.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "base/hash.hpp"
+#include "broker/contract/lane_name.hpp"
+#include "node/sessions/departure/session_handover.hpp"
+
+namespace meshmq::node {
+
+namespace {
+
+bool some_peer_is_stopping(const cluster::Cluster& cluster) {
+  const auto runs = [&](const std::string& node) { return cluster.running(node); };
+  return std::ranges::count_if(cluster.membership().others(), runs) > std::ssize(cluster.lasting());
+}
+
+}  // namespace
+
+SessionCounts shares_of_excess(std::size_t own, const SessionCounts& others, std::size_t tolerance) {
+  std::size_t sum = own;
+  for (const auto& [node, count] : others) sum += count;
+  const std::size_t mean = (sum + others.size()) / (others.size() + 1);
+  if (own <= mean + mean * tolerance / 100) return {};
+  std::size_t excess = own - mean;
+  std::size_t deficits = 0;
+  for (const auto& [node, count] : others) deficits += mean - std::min(mean, count);
+  SessionCounts shares;
+  for (const auto& [node, count] : others) {
+    if (count >= mean) continue;
+    const std::size_t share = excess * (mean - count) / deficits;
+    if (share != 0) shares[node] = share;
+    excess -= share;
+    deficits -= mean - count;
+  }
+  return shares;
+}
+
+// ---------------------------------------------------------------- candidates
+
+void SessionSpread::after_failover(const std::vector<std::string>& client_ids, Now now) {
+  promoted_.insert(client_ids.begin(), client_ids.end());
+  promoted_at_ = now.mono;
+}
+
+void SessionSpread::begin_count() {
+  promoted_.clear();
+  for_failover_ = false;
+  list();
+}
+
+void SessionSpread::cancel() {
+  ++round_;
+  unanswered_ = 0;
+  count_.reset();
+  clients_.clear();
+  lanes_.clear();
+  planned_.clear();
+}
+
+void SessionSpread::list() {
+  cancel();
+  moved_ = 0;
+  unanswered_ = config_.workers;
+  tell_workers(ports_, config_.workers, ListMovableSessions{round_});
+}
+
+void SessionSpread::handle(MovableSessions& m) {
+  if (m.round != round_) return;
+  for (auto& [client_id, bytes] : m.sessions) {
+    const bool of_sink = client_id.starts_with(broker::lane_prefix);
+    if ((broker::is_lane(client_id) && !of_sink) || !moves_.has_session(client_id)) continue;
+    const std::size_t bytes_max = of_sink ? config_.broker.paging.bulk.bytes : failover_queue_bytes;
+    if (for_failover_ && (bytes > bytes_max || !promoted_.contains(client_id))) continue;
+    const RowStamp stamp = moves_.row_of(client_id).stamp;
+    (of_sink ? lanes_ : clients_).push_back({std::move(client_id), bytes, stamp});
+  }
+  if (--unanswered_ != 0) return;
+  if (for_failover_) return plan_after_failover();
+  count_ = clients_.size();
+}
+
+// ---------------------------------------------------------------- destinations
+
+void SessionSpread::plan_after_failover() {
+  promoted_ = {};
+  if (clients_.size() < config_.spread_sessions_min) clients_.clear();
+  SessionCounts others;
+  for (const std::string& node : cluster_.lasting()) {
+    if (cluster_.has_feature(node, cluster::wire::feature_resume)) others[node] = 0;
+  }
+  plan(others, 0);
+}
+
+void SessionSpread::rebalance(const SessionCounts& others) {
+  if (count_) plan(others, config_.rebalance_tolerance);
+}
+
+void SessionSpread::plan(const SessionCounts& others, std::size_t tolerance) {
+  plan_lanes(others);
+  std::vector<Candidate> clients = std::exchange(clients_, {});
+  std::ranges::sort(clients, {}, [](const Candidate& one) { return std::tie(one.bytes, one.client_id); });
+  auto next = clients.begin();
+  for (const auto& [node, share] : shares_of_excess(clients.size(), others, tolerance)) {
+    for (std::size_t i = 0; i < share; ++i) planned_.emplace_back(std::move(*next++)).node = node;
+  }
+}
+
+/// A lane goes to the node that would create it. A move repeats a batch and reconnects a bridge, so a node
+/// keeps its only lane of a sink.
+void SessionSpread::plan_lanes(const SessionCounts& others) {
+  std::vector<std::string> nodes{config_.name};
+  for (const auto& [node, count] : others) nodes.push_back(node);
+  std::ranges::sort(nodes);
+  std::vector<Candidate> lanes = std::exchange(lanes_, {});
+  std::ranges::sort(lanes, {}, &Candidate::client_id);
+  std::map<std::string_view, std::size_t> here;
+  for (const Candidate& lane : lanes) ++here[broker::resource_of_lane(lane.client_id)];
+  for (Candidate& lane : lanes) {
+    const std::string_view sink = broker::resource_of_lane(lane.client_id);
+    lane.node =
+        nodes[(hash_bytes(sink) % nodes.size() + broker::index_of_lane(lane.client_id)) % nodes.size()];
+    if (lane.node != config_.name && here[sink] > 1) planned_.push_back(lane);
+  }
+}
+
+// ---------------------------------------------------------------- offers
+
+void SessionSpread::tick(bool rebalancing, Now now) {
+  const auto rate = static_cast<double>(config_.handover_rate);
+  const std::chrono::duration<double> elapsed = now.mono - std::exchange(ticked_at_, now.mono);
+  credit_ = std::min(credit_ + rate * elapsed.count(), rate / 5 + 1);
+  std::erase_if(offered_, [&](const Candidate& one) {
+    const bool gone = moves_.is_leaving(one.client_id) || !moves_.has_session(one.client_id);
+    moved_ += gone ? 1 : 0;
+    return gone ||
+           (one.offered_at + SessionHandover::offer_wait <= now.mono && !moves_.is_streaming(one.client_id));
+  });
+  // This node hands its sessions over anyway.
+  if (!moves_.accepts_offers()) return planned_.clear();
+  // A stopping node has a deadline, and its moves load every node as much as these.
+  if (!planned_.empty() && !some_peer_is_stopping(cluster_)) offer_more(now);
+  if (promoted_.empty() || rebalancing || busy() || unanswered_ != 0 ||
+      now.mono < promoted_at_ + failover_wait)
+    return;
+  for_failover_ = true;
+  list();
+}
+
+void SessionSpread::offer_more(Now now) {
+  std::size_t bytes = 0;
+  for (const Candidate& one : offered_) bytes += one.bytes;
+  const auto has_room = [&] {
+    return credit_ >= 1 && bytes < 4 * config_.broker.paging.bulk.bytes &&
+           offered_.size() + moves_.leaving_count() < SessionHandover::under_way_max;
+  };
+  for (; !planned_.empty() && has_room(); planned_.pop_front()) {
+    Candidate& next = planned_.front();
+    const bool unchanged = moves_.has_session(next.client_id) && !moves_.is_leaving(next.client_id) &&
+                           moves_.row_of(next.client_id).stamp == next.stamp;
+    if (!unchanged || !cluster_.running(next.node) || !cluster_.seen_by_all(next.node)) continue;
+    moves_.offer(next.client_id, next.node);
+    --credit_;
+    bytes += next.bytes;
+    next.offered_at = now.mono;
+    offered_.push_back(std::move(next));
+  }
+}
+
+}  // namespace meshmq::node

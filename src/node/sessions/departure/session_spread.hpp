@@ -1,0 +1,91 @@
+#pragma once
+// Moves offline sessions and the lanes of sinks to nodes that have fewer.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_set>
+#include <vector>
+
+#include "cluster/cluster.hpp"
+#include "node/contract/config.hpp"
+#include "node/contract/ports.hpp"
+#include "node/sessions/moves/session_moves.hpp"
+
+namespace meshmq::node {
+
+/// Sessions by node.
+using SessionCounts = std::map<std::string, std::size_t>;
+
+/// How many of its `own` sessions a node gives to each of the `others`. It divides its excess in proportion
+/// to their deficits, so that several nodes can give at once. `tolerance`: in percent of the mean.
+SessionCounts shares_of_excess(std::size_t own, const SessionCounts& others, std::size_t tolerance);
+
+/// Each session is offered once, as in a handover, and stays if it is declined or its client has returned.
+/// Short queues go first. Thread rule: one owner.
+class SessionSpread {
+ public:
+  /// After a failover, the clients that reconnect go first.
+  static constexpr Duration failover_wait = std::chrono::seconds(2);
+  /// A longer queue is moved only by `cluster rebalance`.
+  static constexpr std::size_t failover_queue_bytes = 16 * 1024;
+
+  SessionSpread(const Config& config, ControlPorts& ports, const cluster::Cluster& cluster,
+                SessionMoves& moves)
+      : config_(config), ports_(ports), cluster_(cluster), moves_(moves) {}
+
+  /// Divides these promoted sessions among the running nodes.
+  void after_failover(const std::vector<std::string>& client_ids, Now now);
+  /// Lists the sessions for a rebalancing.
+  void begin_count();
+  /// The offline sessions of that list, once it is complete.
+  std::optional<std::size_t> count() const { return count_; }
+  /// Only the first call after count() has a value takes effect.
+  void rebalance(const SessionCounts& others);
+  /// Makes no further offers.
+  void cancel();
+  bool busy() const { return !planned_.empty() || !offered_.empty(); }
+  std::size_t moved() const { return moved_; }
+
+  void handle(MovableSessions& m);
+  /// `rebalancing`: a spread after a failover must wait.
+  void tick(bool rebalancing, Now now);
+
+ private:
+  struct Candidate {
+    std::string client_id;
+    std::size_t bytes = 0;
+    RowStamp stamp;  ///< changes when the client connects
+    std::string node{};
+    TimePoint offered_at{};
+  };
+
+  void list();
+  void plan_after_failover();
+  void plan(const SessionCounts& others, std::size_t tolerance);
+  void plan_lanes(const SessionCounts& others);
+  void offer_more(Now now);
+
+  const Config& config_;
+  ControlPorts& ports_;
+  const cluster::Cluster& cluster_;
+  SessionMoves& moves_;
+  std::unordered_set<std::string> promoted_;
+  TimePoint promoted_at_{};
+  bool for_failover_ = false;
+  std::uint64_t round_ = 0;
+  std::size_t unanswered_ = 0;  ///< workers
+  std::optional<std::size_t> count_;
+  std::vector<Candidate> clients_;
+  std::vector<Candidate> lanes_;
+  std::deque<Candidate> planned_;
+  std::vector<Candidate> offered_;
+  double credit_ = 0;  ///< offers that cluster.handover_rate allows
+  TimePoint ticked_at_{};
+  std::size_t moved_ = 0;
+};
+
+}  // namespace meshmq::node

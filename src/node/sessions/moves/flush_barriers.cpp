@@ -1,0 +1,77 @@
+#include "node/sessions/moves/flush_barriers.hpp"
+
+#include <variant>
+
+#include "base/bytes.hpp"
+#include "node/contract/flush_barrier.hpp"
+
+namespace meshmq::node {
+
+void FlushBarriers::begin(Now now) {
+  asked_ = false;
+  begun_ = now.mono;
+  if (waiting_.size() == open_flush_rounds_max) waiting_.erase(waiting_.begin());
+  auto& waiting = waiting_[++last_];
+  std::string question;
+  ByteWriter w(question);
+  write(w, PeerFrame::flush_barrier);
+  w.u64(last_);
+  for (const std::string& node : cluster_.membership().others()) {
+    if (cluster_.running(node) && cluster_.send_message(node, question)) waiting[node] = config_.workers;
+  }
+  waiting[config_.name] = config_.workers;
+  for (std::uint16_t i = 0; i < config_.workers; ++i)
+    ports_.to_worker(WorkerIndex(i), SendFlushBarrier{Slot(i), last_});
+}
+
+void FlushBarriers::frame(const std::string& node, std::string_view bytes, Now) {
+  ByteReader r(bytes.substr(1));
+  const std::uint64_t round = r.u64();
+  const auto slot = cluster_.slot_of(node);
+  if (!r.ok() || !slot) return;
+  for (std::uint16_t i = 0; i < config_.workers; ++i)
+    ports_.to_worker(WorkerIndex(i), SendFlushBarrier{*slot, round});
+}
+
+void FlushBarriers::handle(const FlushBarrierPassed& m, Now) {
+  const auto round = waiting_.find(m.round);
+  if (round == waiting_.end()) return;
+  const auto it = round->second.find(m.node);
+  if (it == round->second.end() || --it->second > 0) return;
+  round->second.erase(it);
+  end_if_passed();
+}
+
+void FlushBarriers::peer(const PeerEvent& event, Now) {
+  if (!std::holds_alternative<PeerWent>(event.what)) return;
+  for (auto& [round, nodes] : waiting_) nodes.erase(event.node);
+  end_if_passed();
+}
+
+void FlushBarriers::end_if_passed() {
+  for (const auto& [round, nodes] : waiting_) {
+    if (nodes.empty()) passed_ = round;
+  }
+  if (std::erase_if(waiting_, [this](const auto& item) { return has_passed(item.first); }) != 0)
+    on_passed(passed_);
+}
+
+void FlushBarriers::write_rows(Now now) {
+  // MoveGate delays a CONNACK until its round has passed, which therefore must not wait for the next tick.
+  const Duration gap = asked_ && config_.pauses_minority() ? Duration(0) : interval;
+  if (asked_ && now.mono - begun_ >= (waiting_.empty() ? gap : barrier_timeout)) begin(now);
+}
+
+bool FlushWait::is_over(Now now) {
+  if (round_ == 0) {
+    round_ = barriers_.ask();
+    since_ = now.mono;
+  }
+  const bool over = barriers_.has_passed(round_) || since_ + timeout <= now.mono;
+  if (over) round_ = 0;
+  // A barrier can be lost with a link.
+  if (!over && since_ + FlushBarriers::barrier_timeout <= now.mono) barriers_.ask();
+  return over;
+}
+
+}  // namespace meshmq::node

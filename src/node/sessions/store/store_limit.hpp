@@ -1,0 +1,56 @@
+#pragma once
+// [node.session_store_max] The bound of all durable queues of a node.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "node/sessions/store/journal_store.hpp"
+#include "node/sessions/store/surplus_limit.hpp"
+
+namespace meshmq::node {
+
+/// A nearly full node broadcasts the filters of its longest queues, and all nodes refuse messages that match
+/// them. At the limit it broadcasts those of all queues. SurplusLimit acts first. Thread rule: one owner.
+class StoreLimit final : public ControlPart {
+ public:
+  StoreLimit(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, JournalStore& journal,
+             const SurplusLimit& surplus)
+      : config_(config), ports_(ports), cluster_(cluster), journal_(journal), surplus_(surplus) {}
+
+  /// The lanes on this node that have reached the bound of their sink. They are broadcast as filters too.
+  void set_full_lanes(std::vector<std::string> lanes);
+  /// The same for declared queues.
+  void set_full_queues(std::vector<std::string> filters);
+  void handle(LongQueuesListed& m, Now now);
+  FrameOwner frames() const override { return FrameOwner::store_limit; }
+  void frame(const std::string& node, std::string_view bytes, Now now) override;
+  void peer(const PeerEvent& event, Now now) override;
+  void write_rows(Now now) override;
+
+ private:
+  enum class Level : std::uint8_t { room, nearly_full, full };
+
+  Level level() const;
+  void ask_workers(std::size_t bytes_min);
+  void set_filters(const std::string& node, std::vector<std::string> filters);
+  void set_own_filters(std::vector<std::string> of_queues);
+  void tell(const std::string& node);
+
+  const Config& config_;
+  ControlPorts& ports_;
+  cluster::Cluster& cluster_;
+  JournalStore& journal_;
+  const SurplusLimit& surplus_;
+  Level level_ = Level::room;
+  TimePoint next_look_{};
+  std::size_t unanswered_ = 0;
+  bool measuring_ = false;  ///< the workers are asked for the longest queue, not yet for filters
+  broker::LongQueues listed_;
+  std::vector<std::string> long_queues_;
+  std::vector<std::string> full_lanes_;
+  std::vector<std::string> full_queues_;
+  std::map<std::string, std::vector<std::string>> filters_;  ///< by node
+};
+
+}  // namespace meshmq::node

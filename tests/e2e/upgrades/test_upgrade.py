@@ -1,0 +1,129 @@
+"""A rolling upgrade from the last release, whose programs are in MESHMQ_EARLIER_BIN. Run by `make upgrade-test`."""
+
+import json
+import os
+import pathlib
+import subprocess
+import unittest
+
+from harness import BIN, SceneTest, eventually, main, wait_running
+from pki import Authority
+from access.test_built_in_access import connack, login, publishes, rule
+from durability.test_durable import sleeper, waiting
+from durability.test_failover import wait_for_replica
+from operating.test_operations import SETTINGS, api_of, log_in
+from access.test_tls_tickets import FULL, MAIN, Ticket, listener
+from support.workload import UNLIMITED_QUEUES, Workload
+
+EARLIER = pathlib.Path(os.environ["MESHMQ_EARLIER_BIN"])
+FROM_0_1 = b" 0.1." in subprocess.check_output([EARLIER / "meshmq", "version"])
+only_from_0_1 = unittest.skipUnless(FROM_0_1, "concerns a feature that only 0.1 lacks")
+
+
+class MixedCluster(SceneTest):
+    def cluster_of(self, programs, settings):
+        nodes = [self.scene.node(settings=settings) for _ in programs]
+        for node, directory in zip(nodes, programs, strict=True):
+            node.programs = directory
+            node.start()
+        for node in nodes[1:]:
+            node.ctl("cluster", "join", nodes[0].name)
+        wait_running(nodes)
+        return nodes
+
+    def switch(self, node, programs):
+        node.stop()
+        node.programs = programs
+        node.start()
+
+
+class Upgrade(MixedCluster):
+    def test_under_load_there_and_back(self):
+        nodes = self.cluster_of([EARLIER] * 3, UNLIMITED_QUEUES)
+        load = Workload(self, nodes)
+        for programs in (BIN, EARLIER):
+            for number, node in enumerate(nodes):
+                load.publish()
+                load.subscribers[number].offline = load.members[number].offline = True
+                load.publish()
+                self.switch(node, programs)
+                wait_running(nodes)
+                for device in load.devices:
+                    device.roam = True
+                load.publish()
+                load.check(exactly_once=True)
+            nodes[0].ctl("cluster", "verify")
+        load.stop()
+        self.assertEqual({device.sessions_begun for device in load.devices}, {1})
+        print(f"{len(load.checked)} acknowledged messages, none lost")
+
+    def test_a_session_from_an_earlier_node_keeps_its_long_queue(self):
+        settings = {"listener.tcp.external.zone": "fleet", "zone.fleet.max_mqueue_len": 100}
+        earlier, later = self.cluster_of([EARLIER, BIN], settings | {"zone.external.max_mqueue_len": 5})
+        sleeper(earlier)
+        earlier.stop()
+        payloads = [str(n) for n in range(50)]
+        later.client("publisher").publish_all("q", payloads)
+        self.assertEqual(waiting(later, 50), payloads)
+
+    @only_from_0_1
+    def test_tls_tickets_fall_back_to_a_full_handshake_between_the_versions(self):
+        certificate = Authority(self.scene.directory / "ca").issue("server")
+        earlier, later, other = self.cluster_of([EARLIER, BIN, BIN], listener(MAIN, certificate))
+        Ticket(later).wait_until_resumed(other)
+        self.assertEqual((Ticket(later).at(earlier), Ticket(earlier).at(later)), (FULL, FULL))
+
+    def test_an_earlier_node_stores_login_tokens_for_its_upgrade(self):
+        earlier, current = self.cluster_of([EARLIER, BIN], SETTINGS)
+        current.ctl("admins", "add", "vera", "one")
+        bearer = log_in(api_of(current), "one")
+        eventually(lambda: earlier.ctl("cluster", "verify", code=None).code == 0, "the tables are equal")
+        self.switch(earlier, BIN)
+        eventually(lambda: api_of(earlier).raw("GET", "/api/v4/nodes", headers=bearer).status == 200, "it is valid")
+
+    def test_sessions_fail_over_between_the_versions(self):
+        for programs in ([EARLIER, BIN], [BIN, EARLIER]):
+            primary, replica = self.cluster_of(programs, {})
+            sleeper(primary)
+            wait_for_replica(primary)
+            primary.client("publisher").publish("q", "one", qos=2)
+            primary.kill()
+            self.assertEqual(waiting(replica, 1), ["one"])
+            replica.kill()
+
+    @only_from_0_1
+    def test_an_earlier_node_fails_closed_on_acl_lists_and_superusers(self):
+        first, second = nodes = self.cluster_of([BIN, BIN], {})
+        for name in ("ann", "bob", "chief"):
+            first.ctl("user", "add", name, "pw")
+        first.ctl("user", "superuser", "chief", "on")
+        first.ctl("acl", "add", "_all", "secret", "pub", "deny")
+        rules = json.dumps([rule("deny", "publish", "t", retain=True)])
+        first.ctl("acl", "set", "username", "ann", rules)
+        self.switch(second, EARLIER)
+        wait_running(nodes)
+        self.assertEqual(connack(second, "chief"), 0)
+        probes = ("ann", "t"), ("bob", "t"), ("chief", "secret")
+        self.assertEqual([publishes(login(second, name), topic) for name, topic in probes], [False, True, False])
+        self.assertIn("upgrade it first", str(first.ctl("acl", "set", "_all", rules, code=1)))
+        self.assertIn("upgrade it first", str(first.ctl("banned", "add", "clientid_re", "^x", code=1)))
+        self.switch(second, BIN)
+        self.assertEqual([publishes(login(second, name), topic) for name, topic in probes], [True, True, True])
+
+    @only_from_0_1
+    def test_rules_wait_for_all_members_and_survive_a_downgrade(self):
+        first, second = nodes = self.cluster_of([BIN, EARLIER], {})
+        create = ("rules", "create", 'SELECT * FROM "t"', '[{"name": "do_nothing"}]', "-i", "kept")
+        self.assertIn("upgrade all members first", str(first.ctl(*create, code=1)))
+        self.switch(second, BIN)
+        wait_running(nodes)
+        first.ctl(*create)
+        self.switch(second, EARLIER)
+        eventually(lambda: "rules_unsupported" in first.ctl("alarms", "list", "activated").out, "the alarm")
+        first.stop()
+        self.switch(second, BIN)
+        self.assertIn("kept", second.ctl("rules", "list").out)
+
+
+if __name__ == "__main__":
+    main()
