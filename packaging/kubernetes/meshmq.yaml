@@ -12,8 +12,8 @@ metadata:
     app.kubernetes.io/instance: meshmq
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meshmq
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: meshmq-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: meshmq-0.4.0
 spec:
   maxUnavailable: 1
   selector:
@@ -32,8 +32,8 @@ metadata:
     app.kubernetes.io/instance: meshmq
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meshmq
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: meshmq-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: meshmq-0.4.0
 
 ---
 # Source: meshmq/templates/secret.yaml
@@ -46,8 +46,8 @@ metadata:
     app.kubernetes.io/instance: meshmq
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meshmq
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: meshmq-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: meshmq-0.4.0
 type: Opaque
 stringData:
   cookie: "CHANGE-ME"
@@ -64,8 +64,8 @@ metadata:
     app.kubernetes.io/instance: meshmq
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meshmq
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: meshmq-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: meshmq-0.4.0
 data:
   meshmq.conf: |
     ## node.name and node.cookie come from the environment of each pod.
@@ -97,8 +97,8 @@ metadata:
     app.kubernetes.io/instance: meshmq
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meshmq
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: meshmq-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: meshmq-0.4.0
 rules:
   # Discovery reads the addresses of the other nodes.
   - apiGroups: [discovery.k8s.io]
@@ -118,8 +118,8 @@ metadata:
     app.kubernetes.io/instance: meshmq
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meshmq
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: meshmq-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: meshmq-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -141,8 +141,8 @@ metadata:
     app.kubernetes.io/instance: meshmq
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meshmq
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: meshmq-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: meshmq-0.4.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -165,8 +165,8 @@ metadata:
     app.kubernetes.io/instance: meshmq
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meshmq
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: meshmq-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: meshmq-0.4.0
 spec:
   type: ClusterIP
   selector:
@@ -188,8 +188,8 @@ metadata:
     app.kubernetes.io/instance: meshmq
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meshmq
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: meshmq-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: meshmq-0.4.0
 spec:
   serviceName: meshmq-headless
   replicas: 3
@@ -221,7 +221,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: meshmq
-          image: "meshmq/meshmq:0.3.0"
+          image: "meshmq/meshmq:0.4.0"
           imagePullPolicy: IfNotPresent
           command: [meshmq, foreground, --config, /etc/meshmq/meshmq.conf]
           env:
