@@ -11,6 +11,7 @@ import sys
 
 from sources import ROOT
 
+UPDATE = f"PYTHONPATH={ROOT / 'tools'} {' '.join(sys.argv)} --update"
 TYPES = "dashboard/src/api_schema.ts"
 GENERATOR = "tools/api_types"
 
@@ -29,7 +30,7 @@ def main() -> int:
     if "--update" in sys.argv:
         (ROOT / TYPES).write_text(expected)
     if (ROOT / TYPES).read_text() != expected:
-        print(f"{TYPES} differs from the OpenAPI document: run {' '.join(sys.argv)} --update")
+        print(f"{TYPES} differs from the OpenAPI document: run {UPDATE}")
         return 1
     print(f"{TYPES} matches the OpenAPI document")
     return 0

@@ -10,6 +10,7 @@ import sys
 
 from sources import ROOT
 
+UPDATE = f"PYTHONPATH={ROOT / 'tools'} {' '.join(sys.argv)} --update"
 TEMPLATE = ROOT / "packaging/helm/meshmq/templates/_secret_keys.tpl"
 HEAD = """\
 {{/* One regular expression per line. Generated from the broker's schema by tools/checks/check_chart_secrets.py. */}}
@@ -32,7 +33,7 @@ def main() -> int:
         TEMPLATE.write_text(text)
     if TEMPLATE.read_text() == text:
         return 0
-    print(f"{TEMPLATE.relative_to(ROOT)} is out of date: run {' '.join(sys.argv)} --update, then make manifest")
+    print(f"{TEMPLATE.relative_to(ROOT)} is out of date: run {UPDATE}, then make manifest")
     return 1
 
 
