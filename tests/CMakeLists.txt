@@ -150,6 +150,7 @@ meshmq_e2e_test(durability/segments threads)
 meshmq_e2e_test(durability/session_zones)
 meshmq_e2e_test(durability/wills_at_stop)
 
+meshmq_e2e_test(limits/bulk_requests)
 meshmq_e2e_test(limits/devices)
 meshmq_e2e_test(limits/input_checks)
 meshmq_e2e_test(limits/large_tables threads)

@@ -72,7 +72,7 @@ void import_users_at(Context& context, const std::string& path, const UserImport
   const auto file = context.backups->open_path(path);
   if (!file) return done(tl::unexpected(file.error()));
   in_background(
-      context, [file, limit = context.backups->bytes_max()] { return file->read_whole(limit); },
+      context, [file, limit = context.backups->bytes_max()] { return load_user_file(*file, limit); },
       [&context, how, now, done](Result<std::string> bytes) {
         if (!bytes) return done(tl::unexpected(bytes.error()));
         import_users(context, *std::move(bytes), how, now, done);

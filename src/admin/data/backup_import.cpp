@@ -71,7 +71,7 @@ class Import final : public RowImport {
     import_queues(context_, definitions_.at("queues").get_array(), now_, report_);
     import_definitions(context_, definitions_, now_, report_);
     for (const char* name : import_sections) note_unlisted(name);
-    for (const char* name : {"schemas", "modules", "configs", "confs"}) note_unsupported(name);
+    for (const char* name : unsupported_sections) note_unsupported(name);
     if (by_login_ && ImportRow(outline_.members).text(login_kind).empty())
       report_.remarks.push_back(
           fmt::format("Logins were imported as usernames, which is EMQ X's default. If {0} was clientid, "
@@ -342,6 +342,16 @@ ParsedRow ParsedRow::of(const std::string& section, json::value value, std::size
 
 bool is_own_export(const JsonOutline& outline) {
   return ImportRow(outline.members).text("product") == "meshmq";
+}
+
+Result<void> check_import_size(const FileSource& file, std::size_t bytes_max) {
+  if (file.size <= bytes_max) return {};
+  JsonOutliner outliner(file, bytes_max);
+  for (Result<bool> complete = false; complete && !*complete;) {
+    complete = outliner.advance();
+    if (is_own_export(outliner.outline())) return {};
+  }
+  return file.check_size(bytes_max);
 }
 
 Json report_json(const ImportReport& report) {

@@ -7,15 +7,10 @@
 #include <string>
 
 #include "admin/data/backup.hpp"
+#include "admin/data/export_members.hpp"
 #include "admin/data/json_file.hpp"
 
 namespace meshmq::admin {
-
-/// In the order of their import. Restrictions come before users, because clients connect meanwhile.
-inline constexpr const char* import_sections[] = {
-    "blacklist",  "apps",      "users",          "viewer_apps",   "viewer_users",  "publisher_apps",
-    "acl_mnesia", "acl_lists", "auth_mnesia",    "auth_clientid", "auth_username", "auth_scram",
-    "retained",   "resources", "shared_actions", "rules",         "queues"};
 
 struct ParsedRow {
   boost::json::value value;
@@ -37,5 +32,7 @@ class RowImport {
 };
 
 bool is_own_export(const JsonOutline& outline);
+/// Only an export of MeshMQ may be larger than `bytes_max`, which is management.max_import_size. Blocks.
+Result<void> check_import_size(const FileSource& file, std::size_t bytes_max);
 
 }  // namespace meshmq::admin

@@ -17,10 +17,13 @@ std::string_view base_name_of(const TarFile& file) {
   return std::string_view(file.path).substr(file.path.rfind('/') + 1);
 }
 
+tl::unexpected<Error> not_an_emqx5_export() {
+  return fail(Errc::malformed, "the archive is not an EMQX 5 export: it must contain one META.hocon");
+}
+
 /// Checks the version, and returns the directory of the export within the archive.
 Result<std::string> export_directory(const std::vector<TarFile>& files) {
-  if (std::ranges::count(files, export_meta_file, base_name_of) != 1)
-    return fail(Errc::malformed, "the archive is not an EMQX 5 export: it must contain one META.hocon");
+  if (std::ranges::count(files, export_meta_file, base_name_of) != 1) return not_an_emqx5_export();
   const TarFile& file = *std::ranges::find(files, export_meta_file, base_name_of);
   const auto meta = hocon::read(hocon::File{std::string(export_meta_file), std::string(file.bytes)});
   if (!meta) return tl::unexpected(meta.error());
@@ -54,13 +57,31 @@ Result<Emqx5Export> read_export_files(const std::vector<TarFile>& files) {
 
 }  // namespace
 
+Result<void> check_emqx5_archive(const FileSource& file, std::size_t bytes_max) {
+  std::size_t bytes = 0;
+  bool has_meta_file = false;
+  std::string recent;
+  auto read = unpack(file, [&](std::string_view piece) {
+    // The name may span two pieces.
+    recent.erase(0, recent.size() - std::min(recent.size(), export_meta_file.size())).append(piece);
+    has_meta_file = has_meta_file || recent.find(export_meta_file) != std::string::npos;
+    bytes += piece.size();
+    return bytes <= bytes_max;
+  });
+  if (bytes > bytes_max)
+    return fail(
+        Errc::limit_exceeded,
+        fmt::format("the archive expands to more than {} bytes (management.max_import_size)", bytes_max));
+  if (read && !has_meta_file && bytes > small_file_bytes) return not_an_emqx5_export();
+  return read;
+}
+
 Result<Emqx5Export> read_emqx5_export(std::string_view archive, std::size_t bytes_max) {
   // Some browsers decompress what they download.
   if (!is_gzip(archive)) return read_tar(archive).and_then(read_export_files);
-  auto tar = gunzip(archive, bytes_max);
-  if (tar) return read_tar(*tar).and_then(read_export_files);
-  if (tar.error().code == Errc::limit_exceeded) tar.error().message += " (management.max_import_size)";
-  return tl::unexpected(tar.error());
+  return gunzip(archive, bytes_max).and_then([](const std::string& tar) {
+    return read_tar(tar).and_then(read_export_files);
+  });
 }
 
 }  // namespace meshmq::admin

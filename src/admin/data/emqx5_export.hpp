@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "admin/data/file_source.hpp"
 #include "admin/data/skipped_rows.hpp"
 #include "base/result.hpp"
 #include "broker/acl/acl_rule.hpp"
@@ -62,6 +63,8 @@ struct Emqx5Export {
 /// Takes the place of deny rules that cannot be imported.
 broker::AclRule deny_all_topics();
 
+/// Refuses a large archive of something else, without loading it. Blocks.
+Result<void> check_emqx5_archive(const FileSource& file, std::size_t bytes_max);
 /// `bytes_max` is management.max_import_size. Fails if any part of the archive is damaged.
 Result<Emqx5Export> read_emqx5_export(std::string_view archive, std::size_t bytes_max);
 /// Adds the rows of one file of the archive's `mnesia` directory.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <iterator>
@@ -12,6 +13,7 @@
 
 #include "admin/context/bulk.hpp"
 #include "admin/data/backup_import.hpp"
+#include "admin/data/emqx5_export.hpp"
 #include "admin/data/emqx5_import.hpp"
 #include "admin/data/import_row.hpp"
 #include "admin/data/mosquitto_import.hpp"
@@ -139,7 +141,21 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
   std::size_t rows_left_ = 0;
 };
 
-/// Finds out what a file is. JSON in UTF-8 is checked piece by piece; anything else is loaded whole.
+bool is_supported_export(const JsonOutline& outline) {
+  return is_own_export(outline) || ImportRow(outline.members).text("version").starts_with("4.");
+}
+
+/// Whether a file, in any encoding, has a sign of an export near its beginning.
+bool begins_like_export(std::string_view beginning) {
+  const std::string text = plain_text(beginning);
+  if (const std::size_t first = text.find_first_of("{[\""); first == std::string::npos || text[first] != '{')
+    return false;
+  return std::ranges::any_of(
+      std::array{"\"meshmq\"", "\"blacklist\"", "\"acl_mnesia\"", "\"acl_lists\"", "\"auth_mnesia\""},
+      [&](const char* sign) { return text.find(sign) != std::string::npos; });
+}
+
+/// Finds out what a file is. JSON in UTF-8 is checked piece by piece; other known kinds are loaded whole.
 class FileImport : public std::enable_shared_from_this<FileImport> {
  public:
   FileImport(Context& context, FileSource file, std::string overrides, Imported done)
@@ -153,17 +169,28 @@ class FileImport : public std::enable_shared_from_this<FileImport> {
 
  private:
   Result<bool> check_piece() {
-    // A larger export is damaged rather than edited, and loading it would only cost memory.
-    constexpr std::size_t edited_bytes_max = 16 << 20;
     auto complete = outliner_->advance();
     if (complete && !*complete) return complete;
+    // A larger export is damaged rather than edited, and loading it would only cost memory.
     if (is_own_export(outliner_->outline()) &&
-        (complete || file_.size > std::min(bytes_max_, edited_bytes_max)))
+        (complete || file_.size > std::min(bytes_max_, small_file_bytes)))
       return complete;
     if (complete) return file_.check_size(bytes_max_).map([] { return true; });
-    auto bytes = file_.read_whole(bytes_max_);
+    return file_.check_size(bytes_max_)
+        .and_then([this] { return file_.read(0, 2 * file_piece_bytes); })
+        .and_then([&](const std::string& beginning) { return load(beginning, complete.error()); });
+  }
+
+  /// For a file that is not JSON in UTF-8, as `json_error` says.
+  Result<bool> load(std::string_view beginning, const Error& json_error) {
+    const bool is_archive = is_gzip(beginning) || is_tar(beginning);
+    const bool is_foreign = is_archive || is_of_mosquitto(beginning);
+    if (!is_foreign && file_.size > small_file_bytes && !begins_like_export(beginning))
+      return tl::unexpected(json_error);
+    const auto plausible = is_archive ? check_emqx5_archive(file_, bytes_max_) : Result<void>();
+    auto bytes = plausible.and_then([this] { return file_.read_whole(bytes_max_); });
     if (!bytes) return tl::unexpected(bytes.error());
-    if (!is_gzip(*bytes) && !is_tar(*bytes) && !is_of_mosquitto(*bytes)) return check_edited(*bytes);
+    if (!is_foreign) return check_edited(*bytes);
     foreign_ = *std::move(bytes);
     return true;
   }
@@ -206,8 +233,7 @@ class FileImport : public std::enable_shared_from_this<FileImport> {
       outline.members[name] = member;
       outline.long_lists.erase(std::string(name));
     }
-    if (!is_own_export(outline) && !ImportRow(outline.members).text("version").starts_with("4."))
-      return done_(fail(Errc::invalid_argument, "Unsupported version."));
+    if (!is_supported_export(outline)) return done_(fail(Errc::invalid_argument, "Unsupported version."));
     std::make_shared<DocumentImport>(context_, file_, std::move(outline), done_)->start(now);
   }
 

@@ -12,6 +12,8 @@ namespace meshmq::admin {
 
 /// How much of a file is processed at a time.
 inline constexpr std::size_t file_piece_bytes = 512 * 1024;
+/// A larger file is loaded whole only after a check that it is of the expected kind.
+inline constexpr std::size_t small_file_bytes = 16 << 20;
 
 struct FileSource {
   std::string name;  ///< for messages

@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/json/parse.hpp>
 #include <utility>
+
+#include "admin/data/export_members.hpp"
 
 namespace meshmq::admin {
 
@@ -45,27 +48,56 @@ void JsonFileReader::expect(char c) {
   if (!take(c)) reject(peek() ? "syntax error" : "incomplete JSON");
 }
 
-boost::json::value JsonFileReader::value() {
-  parser_.reset();
-  for (const std::uint64_t begin = offset_; !parser_.done() && fill();) {
+template <class Parser>
+void JsonFileReader::feed(Parser& parser) {
+  parser.reset();
+  for (const std::uint64_t begin = offset_; !parser.done() && fill();) {
     boost::system::error_code error;
-    consume(parser_.write_some(unread_.data(), unread_.size(), error));
+    consume(parser.write_some(unread_.data(), unread_.size(), error));
     if (error) reject(error.message());
-    check_held(offset_ - begin);
+    if (offset_ - begin > value_bytes_max_)
+      refuse(Errc::limit_exceeded,
+             fmt::format("an entry is larger than management.max_import_size ({})", value_bytes_max_));
   }
-  if (!parser_.done()) reject("incomplete JSON");
+  if (!parser.done()) reject("incomplete JSON");
+}
+
+boost::json::value JsonFileReader::value() {
+  feed(parser_);
   return status_ ? parser_.release() : boost::json::value();
 }
 
-void JsonFileReader::check_held(std::uint64_t bytes) {
-  if (!status_ || bytes <= value_bytes_max_) return;
-  status_ = fail(Errc::limit_exceeded,
-                 fmt::format("line {}: an entry is larger than management.max_import_size ({})", line_,
-                             value_bytes_max_));
+std::uint64_t JsonFileReader::skip() {
+  constexpr std::uint64_t element_bytes = 64;
+  const std::uint64_t begin = offset_;
+  feed(syntax_);
+  return offset_ - begin + syntax_.elements() * element_bytes;
+}
+
+boost::json::value JsonFileReader::value_since(std::uint64_t begin) {
+  const std::uint64_t buffer_begin = offset_ - (buffer_.size() - unread_.size());
+  std::string text;
+  while (status_ && begin < buffer_begin) {
+    const auto piece = file_.read(begin, std::min<std::uint64_t>(buffer_begin - begin, file_piece_bytes));
+    if (!piece || piece->empty()) refuse(Errc::io, piece ? "the file has changed" : piece.error().message);
+    if (!status_) break;
+    text += *piece;
+    begin += piece->size();
+  }
+  if (!status_) return {};
+  text.append(buffer_, begin - buffer_begin, offset_ - begin);
+  boost::system::error_code error;
+  boost::json::value parsed = boost::json::parse(text, error);
+  if (error) reject(error.message());
+  return parsed;
+}
+
+void JsonFileReader::refuse(Errc code, std::string_view why) {
+  if (status_) status_ = fail(code, fmt::format("line {}: {}", line_, why));
 }
 
 void JsonFileReader::reject(std::string_view why) {
-  if (status_) status_ = fail(Errc::malformed, fmt::format("line {}: invalid JSON: {}", line_, why));
+  refuse(Errc::malformed, fmt::format("invalid JSON: {}", why));
 }
 
 // ---------------------------------------------------------------- outlines
@@ -86,27 +118,45 @@ Result<bool> JsonOutliner::advance() {
 }
 
 void JsonOutliner::read_member() {
-  reader_.check_held(reader_.offset() - bytes_not_held_);
   if (reader_.take('}')) return end_object();
   if (std::exchange(next_, Next::member) == Next::member) reader_.expect(',');
-  const boost::json::value key = reader_.value();
-  if (!key.is_string()) return reader_.reject("syntax error");
-  key_ = std::string(key.get_string());
+  read_key();
   reader_.expect(':');
   // The last of several members with one name applies.
   current().members.erase(key_);
   current().long_lists.erase(key_);
   if (reader_.take('[')) {
     list_ = {.offset = reader_.offset()};
-    first_rows_.clear();
     next_ = Next::row;
   } else if (!inside_ && key_ == nested_ && reader_.take('{')) {
     inner_ = JsonOutline{.begin = reader_.offset() - 1};
     inside_ = true;
     next_ = Next::first_member;
   } else {
-    current().members[key_] = reader_.value();
+    read_value();
   }
+}
+
+void JsonOutliner::read_key() {
+  // A longer name is unknown in any case.
+  constexpr std::uint64_t key_bytes_max = 4096;
+  if (reader_.peek() != '"') return reader_.expect('"');
+  const std::uint64_t begin = reader_.offset();
+  const boost::json::value key = reader_.skip() <= key_bytes_max ? reader_.value_since(begin) : nullptr;
+  key_ = key.is_string() ? std::string(key.get_string()) : std::string();
+}
+
+void JsonOutliner::read_value() {
+  const std::uint64_t begin = reader_.offset();
+  const std::uint64_t memory = reader_.skip();
+  if (!is_export_member(key_)) return;
+  held_bytes_ += memory;
+  if (held_bytes_ > held_bytes_max)
+    return reader_.refuse(
+        Errc::limit_exceeded,
+        fmt::format("the file is not an export: \"{}\" is no list, and takes more than {} MB", key_,
+                    held_bytes_max >> 20));
+  current().members[key_] = reader_.value_since(begin);
 }
 
 void JsonOutliner::read_row() {
@@ -115,16 +165,15 @@ void JsonOutliner::read_row() {
   const std::uint64_t bytes = reader_.offset() - list_.offset;
   if (!reader_.take(']')) {
     if (list_.rows++ > 0) reader_.expect(',');
-    boost::json::value row = reader_.value();
-    if (bytes <= short_list_bytes) first_rows_.push_back(std::move(row));
+    reader_.skip();
     return;
   }
   next_ = Next::member;
+  if (!is_export_member(key_)) return;
   if (bytes <= short_list_bytes) {
-    current().members[key_] = first_rows_;
+    current().members[key_] = reader_.value_since(list_.offset - 1);
   } else {
     current().long_lists[key_] = list_;
-    bytes_not_held_ += bytes;
   }
 }
 

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "admin/data/file_source.hpp"
+#include "admin/data/json_syntax.hpp"
 
 namespace meshmq::admin {
 
@@ -25,14 +26,19 @@ class JsonFileReader {
   bool take(char c);
   void expect(char c);
   boost::json::value value();
-  /// Fails if `bytes` are too many to hold in memory.
-  void check_held(std::uint64_t bytes);
+  /// Checks the next value without building it. Returns about how much memory it would take.
+  std::uint64_t skip();
+  /// Builds the value that lies between `begin` and offset(), which has been checked.
+  boost::json::value value_since(std::uint64_t begin);
+  void refuse(Errc code, std::string_view why);
   void reject(std::string_view why);
 
   std::uint64_t offset() const { return offset_; }
   const Result<void>& status() const { return status_; }
 
  private:
+  template <class Parser>
+  void feed(Parser& parser);
   bool fill();
   void consume(std::size_t count);
 
@@ -43,6 +49,7 @@ class JsonFileReader {
   std::string buffer_;
   std::string_view unread_;
   boost::json::stream_parser parser_;
+  JsonSyntax syntax_;
   Result<void> status_;
 };
 
@@ -52,7 +59,7 @@ struct JsonList {
   std::size_t rows = 0;
 };
 
-/// An object without the rows of its long lists.
+/// The members of an object that an export can have, without the rows of long lists.
 struct JsonOutline {
   boost::json::object members{};
   std::map<std::string, JsonList> long_lists{};
@@ -63,6 +70,9 @@ struct JsonOutline {
 /// Checks the syntax of a whole file, and makes its outline. Thread rule: one thread at a time.
 class JsonOutliner {
  public:
+  /// The memory for the members that are not lists: mainly the settings.
+  static constexpr std::uint64_t held_bytes_max = 32 << 20;
+
   /// If the member `nested` is an object, it gets an outline of its own.
   JsonOutliner(FileSource file, std::size_t bytes_max, std::optional<std::string> nested = {});
 
@@ -75,6 +85,8 @@ class JsonOutliner {
   enum class Next { document, first_member, member, row, nothing };
 
   void read_member();
+  void read_key();
+  void read_value();
   void read_row();
   void end_object();
   JsonOutline& current() { return inside_ ? *inner_ : outer_; }
@@ -87,8 +99,7 @@ class JsonOutliner {
   bool inside_ = false;
   std::string key_;
   JsonList list_;
-  boost::json::array first_rows_;
-  std::uint64_t bytes_not_held_ = 0;
+  std::uint64_t held_bytes_ = 0;
 };
 
 }  // namespace meshmq::admin

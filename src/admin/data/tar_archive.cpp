@@ -57,6 +57,30 @@ std::string_view pax_path(std::string_view records) {
   return records.substr(0, records.find('\n'));
 }
 
+Result<void> inflate_file(const FileSource& file, const std::function<bool(std::string_view)>& take) {
+  constexpr int gzip_window_bits = 16 + MAX_WBITS;
+  z_stream stream{};
+  if (inflateInit2(&stream, gzip_window_bits) != Z_OK) return fail(Errc::io, "out of memory");
+  const std::unique_ptr<z_stream, decltype(&inflateEnd)> release(&stream, &inflateEnd);
+  Result<std::string> input;
+  int status = Z_OK;
+  while (status == Z_OK) {
+    if (stream.avail_in == 0) {
+      input = file.read(stream.total_in, file_piece_bytes);
+      if (!input) return tl::unexpected(input.error());
+      stream.next_in = reinterpret_cast<Bytef*>(input->data());
+      stream.avail_in = static_cast<uInt>(input->size());
+    }
+    char chunk[16384];
+    stream.next_out = reinterpret_cast<Bytef*>(chunk);
+    stream.avail_out = sizeof chunk;
+    status = inflate(&stream, Z_NO_FLUSH);
+    if (!take({chunk, sizeof chunk - stream.avail_out})) return {};
+  }
+  if (status != Z_STREAM_END) return fail(Errc::malformed, "the gzip data is damaged or truncated");
+  return {};
+}
+
 }  // namespace
 
 bool is_gzip(std::string_view bytes) {
@@ -67,26 +91,30 @@ bool is_tar(std::string_view bytes) {
   return bytes.size() >= tar_block_bytes && read_tar_header(bytes.substr(0, tar_block_bytes));
 }
 
-Result<std::string> gunzip(std::string_view bytes, std::size_t bytes_max) {
-  constexpr int gzip_window_bits = 16 + MAX_WBITS;
-  z_stream stream{};
-  if (inflateInit2(&stream, gzip_window_bits) != Z_OK) return fail(Errc::io, "out of memory");
-  const std::unique_ptr<z_stream, decltype(&inflateEnd)> release(&stream, &inflateEnd);
-  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data()));
-  std::string out;
-  int status = Z_OK;
-  while (status == Z_OK) {
-    char chunk[16384];
-    stream.avail_in = static_cast<uInt>(std::min<std::size_t>(bytes.size() - stream.total_in, sizeof chunk));
-    stream.next_out = reinterpret_cast<Bytef*>(chunk);
-    stream.avail_out = sizeof chunk;
-    status = inflate(&stream, Z_NO_FLUSH);
-    if (stream.total_out > bytes_max)
-      return fail(Errc::limit_exceeded, fmt::format("the archive expands to more than {} bytes", bytes_max));
-    out.append(chunk, sizeof chunk - stream.avail_out);
+Result<void> unpack(const FileSource& file, const std::function<bool(std::string_view)>& take) {
+  for (std::uint64_t offset = 0; offset < file.size; offset += file_piece_bytes) {
+    const auto piece = file.read(offset, file_piece_bytes);
+    if (!piece) return tl::unexpected(piece.error());
+    if (offset == 0 && is_gzip(*piece)) return inflate_file(file, take);
+    if (!take(*piece)) break;
   }
-  if (status != Z_STREAM_END) return fail(Errc::malformed, "the gzip data is damaged or truncated");
-  return out;
+  return {};
+}
+
+Result<std::string> gunzip(std::string_view bytes, std::size_t bytes_max) {
+  const auto read = [bytes](std::uint64_t offset, std::size_t count) {
+    return std::string(bytes.substr(offset, count));
+  };
+  std::string out;
+  bool fits = true;
+  const auto inflated = inflate_file({"the archive", bytes.size(), read}, [&](std::string_view piece) {
+    fits = out.size() + piece.size() <= bytes_max;
+    if (fits) out += piece;
+    return fits;
+  });
+  if (!fits)
+    return fail(Errc::limit_exceeded, fmt::format("the archive expands to more than {} bytes", bytes_max));
+  return inflated.map([&] { return std::move(out); });
 }
 
 Result<std::vector<TarFile>> read_tar(std::string_view bytes) {

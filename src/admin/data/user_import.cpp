@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json/parser.hpp>
 #include <boost/json/serialize.hpp>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "admin/context/bulk.hpp"
+#include "admin/data/json_file.hpp"
 #include "base/csv.hpp"
 #include "base/short_string.hpp"
 #include "base/text.hpp"
@@ -88,18 +88,23 @@ std::string user_field(const boost::json::value& item, std::string_view name) {
   return value->is_int64() || name == "is_superuser" ? boost::json::serialize(*value) : std::string();
 }
 
-Result<ImportedUsers> users_of_json(std::string_view text, const UserImport& how) {
-  boost::system::error_code error;
-  boost::json::parser parser;
-  const std::string_view read = text.substr(0, parser.write(text, error));
-  if (error)
-    return fail(Errc::malformed, fmt::format("line {}: invalid JSON: {}", std::ranges::count(read, '\n') + 1,
-                                             error.message()));
-  const boost::json::value list = parser.release();
-  if (!list.is_array()) return fail(Errc::malformed, "expected a JSON list of users");
+Result<ImportedUser> next_json_user(JsonFileReader& reader, const UserImport& how) {
+  const std::uint64_t begin = reader.offset();
+  if (reader.skip() > small_file_bytes) return fail(Errc::malformed, "it is too large to be a user");
+  const boost::json::value item = reader.value_since(begin);
+  return imported_user([&](std::string_view name) { return user_field(item, name); }, how);
+}
+
+Result<ImportedUsers> users_of_json(const FileSource& file, const UserImport& how) {
+  JsonFileReader syntax(file, 0, SIZE_MAX);
+  syntax.skip();
+  if (syntax.peek()) syntax.reject("extra data");
+  if (!syntax.status()) return tl::unexpected(syntax.status().error());
+  JsonFileReader reader(file, 0, SIZE_MAX);
+  if (!reader.take('[')) return fail(Errc::malformed, "expected a JSON list of users");
   ImportedUsers users;
-  for (const boost::json::value& item : list.get_array()) {
-    auto user = imported_user([&](std::string_view name) { return user_field(item, name); }, how);
+  for (; !reader.take(']'); reader.take(',')) {
+    auto user = next_json_user(reader, how);
     if (!user)
       return fail(Errc::malformed, fmt::format("entry {}: {}", users.size() + 1, user.error().message));
     users.push_back(*std::move(user));
@@ -187,13 +192,27 @@ class UserStoring : public std::enable_shared_from_this<UserStoring> {
 
 }  // namespace
 
+Result<std::string> load_user_file(const FileSource& file, std::size_t bytes_max) {
+  if (file.size > small_file_bytes) {
+    const auto beginning = file.read(0, file_piece_bytes);
+    if (!beginning) return tl::unexpected(beginning.error());
+    std::string text = plain_text(*beginning);
+    for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    if (text.find("user_id") == std::string::npos || text.find("password") == std::string::npos)
+      return fail(Errc::malformed,
+                  "expected a file of users, with the fields user_id and password or password_hash");
+  }
+  return file.read_whole(bytes_max);
+}
+
 Result<std::vector<ImportedUser>> read_users(std::string_view bytes, const UserImport& how) {
-  const std::string text = plain_text(bytes);
+  std::string text = plain_text(bytes);
   const std::size_t first = text.find_first_not_of(" \t\n");
   // A leading comment is reported as invalid JSON.
   const bool is_json =
       first != std::string::npos && (text[first] == '[' || text[first] == '{' || text[first] == '/');
-  return is_json ? users_of_json(text, how) : users_of_csv(text, how);
+  if (!is_json) return users_of_csv(text, how);
+  return users_of_json(FileSource::of_text(std::move(text)), how);
 }
 
 void store_users(Context& context, std::vector<ImportedUser> users, const UserImport& how, Now now,

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "admin/data/file_source.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "node/access/access_rows.hpp"
@@ -38,6 +39,8 @@ struct UserImportReport {
 };
 using UsersImported = std::function<void(const Result<UserImportReport>&)>;
 
+/// Loads the file, unless it is large and its beginning shows that it has no users. Blocks.
+Result<std::string> load_user_file(const FileSource& file, std::size_t bytes_max);
 /// Errors name the line or the entry, and never repeat a password.
 Result<std::vector<ImportedUser>> read_users(std::string_view bytes, const UserImport& how);
 /// Hashes on another thread. Cannot fail.

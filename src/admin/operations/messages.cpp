@@ -52,6 +52,8 @@ Checked<mqtt::MessagePtr> make_message(node::Control& control, const MessageRequ
   if (const auto checked = check_requested_topic(control.access().config().broker, request.topic, now);
       !checked)
     return tl::unexpected(FieldError(checked.error(), "topic"));
+  if (request.by_publisher_key && topic::final_topic(request.topic).starts_with("$SYS/brokers/"))
+    return must_be("topic", "outside $SYS/brokers/ for an API key with the role publisher");
   if (!mqtt::is_valid_utf8(request.publisher.str())) return must_be("clientid", expected_mqtt_text);
   const auto properties = requested_properties(request);
   if (!properties) return tl::unexpected(properties.error());

@@ -26,6 +26,7 @@ struct MessageRequest {
   ShortString response_topic{};
   ShortString correlation_data{};
   std::vector<std::pair<ShortString, ShortString>> user_properties{};
+  bool by_publisher_key = false;  ///< such a key must not imitate the broker's own events
 };
 
 /// A message for node::Submissions. Making it is a step of its own, so that a batch is checked before any of

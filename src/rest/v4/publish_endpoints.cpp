@@ -1,10 +1,14 @@
 // Publishing, and subscribing for clients that are connected: one at a time or many.
 
 #include <boost/json/serialize.hpp>
+#include <deque>
 #include <memory>
+#include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
+#include "admin/context/bulk_requests.hpp"
 #include "admin/operations/messages.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/api_server.hpp"
@@ -30,8 +34,6 @@ struct Outcome {
     return Json::object(members);
   }
 };
-using Finished = std::function<void(Outcome)>;
-using Act = void (*)(ApiServer&, const boost::json::value*, Now, const Finished&);
 
 /// `topic`, or `topics` with commas.
 std::vector<std::string> topics_of(Body& body) {
@@ -68,104 +70,142 @@ std::string payload_of(Body& body) {
   return bytes.value_or(std::string());
 }
 
-Outcome outcome_of(const Body& body, std::string topic, std::string client_id) {
-  return {body.code(), body.problem(), std::move(topic), std::move(client_id)};
-}
-
-/// To be called once for each topic. One refusal makes the whole item fail.
-node::Submissions::Done answer_when_committed(const std::vector<std::string>& topics,
-                                              const Finished& finished) {
-  struct Progress {
-    Outcome outcome;
-    std::size_t missing;
-  };
-  const auto progress = std::make_shared<Progress>(Progress{{.topic = joined(topics)}, topics.size()});
-  return [progress, finished](broker::PublishRefusal refusal, Now) {
-    if (refusal != broker::PublishRefusal::none) {
-      progress->outcome.code =
-          refusal == broker::PublishRefusal::invalid_delay ? Code::bad_topic : Code::unknown;
-      progress->outcome.message = to_string(refusal);
-    }
-    if (--progress->missing == 0) finished(std::move(progress->outcome));
-  };
-}
-
-void fail_publish(Body& body, const admin::FieldError& error) {
-  if (error.field != "topic") return body.fail(Code::bad_parameter, error.message);
-  body.fail(Code::bad_topic, error.code == Errc::malformed ? "bad_topic" : error.message);
-}
-
-void publish_one(ApiServer& api, const boost::json::value* value, Now now, const Finished& finished) {
-  Body body(value);
-  const std::vector<std::string> topics = topics_of(body);
-  admin::MessageRequest request{.payload = payload_of(body),
-                                .publisher = body.short_text("clientid"),
-                                .qos = static_cast<mqtt::QoS>(body.integer("qos", 0, 0, 2)),
-                                .retain = body.boolean("retain", false)};
-  if (topics.empty()) body.fail(Code::bad_topic, "bad_topic");
-  std::vector<mqtt::MessagePtr> messages;
-  for (const std::string& topic : topics) {
-    request.topic = topic;
-    const auto message = admin::make_message(api.context().control, request, now);
-    message ? messages.push_back(*message) : fail_publish(body, message.error());
+/// One message for one or more topics. All are checked first, and one refusal makes the whole item fail.
+class PublishItem {
+ public:
+  PublishItem(ApiServer& api, const Call& call, Body body, Outcome& outcome)
+      : control_(api.context().control),
+        outcome_(outcome),
+        topics_(topics_of(body)),
+        payload_(payload_of(body)),
+        request_{.publisher = body.short_text("clientid"),
+                 .qos = static_cast<mqtt::QoS>(body.integer("qos", 0, 0, 2)),
+                 .retain = body.boolean("retain", false),
+                 .by_publisher_key = call.only_publishes} {
+    if (topics_.empty()) body.fail(Code::bad_topic, "bad_topic");
+    outcome_ = {body.code(), body.problem(), joined(topics_)};
   }
-  if (!body.good()) return finished(outcome_of(body, joined(topics), {}));
-  const auto answer = answer_when_committed(topics, finished);
-  for (const mqtt::MessagePtr& message : messages)
-    api.context().control.submissions().submit(message, broker::Origin::api, answer, now);
-}
 
-void change(ApiServer& api, bool subscribes, const boost::json::value* value, Now now,
-            const Finished& finished) {
-  Body body(value);
-  const std::vector<std::string> topics = topics_of(body);
-  const std::string client_id = body.needed("clientid");
-  const auto qos = static_cast<mqtt::QoS>(body.integer("qos", 0, 0, 2));
-  if (topics.empty()) body.fail(Code::bad_topic, "bad_topic");
-  std::vector<admin::SubscriptionChange> changes;
-  for (const std::string& topic : topics) {
-    changes.push_back({subscribes, client_id, topic, qos});
-    if (!changes.back().check()) body.fail(Code::bad_topic, "bad_topic");
+  bool next(admin::BulkRequests& requests, Now now) {
+    if (checked_ < topics_.size()) return outcome_.code == Code::ok && message_for(checked_++, now);
+    if (submitted_ == topics_.size()) return false;
+    // The checks have run without the payload, which each of them would have copied.
+    if (submitted_ == 0) request_.payload = std::move(payload_);
+    if (const auto message = message_for(submitted_++, now))
+      submit(message, requests.begin(request_.payload.size() + request_.publisher.str().size()), now);
+    return true;
   }
-  if (!body.good()) return finished(outcome_of(body, joined(topics), client_id));
-  change_subscriptions(api, std::move(changes), now,
-                       [finished, all = joined(topics), client_id](const Report& report) {
-                         finished({report.code, report.message, all, client_id});
-                       });
-}
 
-void subscribe_one(ApiServer& api, const boost::json::value* value, Now now, const Finished& finished) {
-  change(api, /*subscribes=*/true, value, now, finished);
-}
-void unsubscribe_one(ApiServer& api, const boost::json::value* value, Now now, const Finished& finished) {
-  change(api, /*subscribes=*/false, value, now, finished);
-}
+ private:
+  mqtt::MessagePtr message_for(std::size_t topic, Now now) {
+    request_.topic = topics_[topic];
+    const auto message = admin::make_message(control_, request_, now);
+    if (message) return *message;
+    const admin::FieldError& error = message.error();
+    outcome_.code = error.field == "topic" ? Code::bad_topic : Code::bad_parameter;
+    outcome_.message = error.field == "topic" && error.code == Errc::malformed ? "bad_topic" : error.message;
+    return {};
+  }
+
+  void submit(const mqtt::MessagePtr& message, const admin::BulkRequests::Done& finished, Now now) {
+    const auto committed = [&outcome = outcome_, finished](broker::PublishRefusal refusal, Now) {
+      if (refusal != broker::PublishRefusal::none) {
+        outcome.code = refusal == broker::PublishRefusal::invalid_delay ? Code::bad_topic : Code::unknown;
+        outcome.message = to_string(refusal);
+      }
+      finished();
+    };
+    control_.submissions().submit(message, broker::Origin::api, committed, now);
+  }
+
+  node::Control& control_;
+  Outcome& outcome_;
+  const std::vector<std::string> topics_;
+  std::string payload_;
+  admin::MessageRequest request_;
+  std::size_t checked_ = 0;
+  std::size_t submitted_ = 0;
+};
+
+/// One or more filters of one client. All are checked first.
+template <bool subscribes>
+class SubscriptionItem {
+ public:
+  SubscriptionItem(ApiServer& api, const Call&, Body body, Outcome& outcome)
+      : api_(api), outcome_(outcome), filters_(topics_of(body)) {
+    std::string client_id = body.needed("clientid");
+    qos_ = static_cast<mqtt::QoS>(body.integer("qos", 0, 0, 2));
+    if (filters_.empty()) body.fail(Code::bad_topic, "bad_topic");
+    outcome_ = {body.code(), body.problem(), joined(filters_), std::move(client_id)};
+  }
+
+  bool next(admin::BulkRequests& requests, Now now) {
+    if (outcome_.code != Code::ok) return false;
+    if (changes_.size() < filters_.size()) return check_next();
+    change_subscriptions(api_, outcome_.client_id, std::move(changes_), now,
+                         [&outcome = outcome_, finished = requests.begin()](const Report& report) {
+                           outcome.code = report.code;
+                           outcome.message = report.message;
+                           finished();
+                         });
+    return false;
+  }
+
+ private:
+  bool check_next() {
+    changes_.push_back({.subscribe = subscribes, .filter = filters_[changes_.size()], .qos = qos_});
+    if (changes_.back().check()) return true;
+    outcome_.code = Code::bad_topic;
+    outcome_.message = "bad_topic";
+    return false;
+  }
+
+  ApiServer& api_;
+  Outcome& outcome_;
+  const std::vector<std::string> filters_;
+  mqtt::QoS qos_{};
+  std::vector<admin::SubscriptionChange> changes_;
+};
 
 // ---------------------------------------------------------------- one, many
 
-template <Act act>
+/// Requests in flight refer to their element, which a deque never moves.
+using Outcomes = std::shared_ptr<std::deque<Outcome>>;
+
+/// Starts the items in order, and passes their outcomes to `answer`.
+template <class Item>
+void run_items(ApiServer& api, const Call& call, std::span<const boost::json::value> items,
+               const std::function<void(const Outcomes&)>& answer) {
+  const auto outcomes = std::make_shared<std::deque<Outcome>>();
+  const auto item = std::make_shared<std::optional<Item>>();
+  const auto next = [=, &api](admin::BulkRequests& requests, Now now) {
+    if (*item && (*item)->next(requests, now)) return true;
+    const std::size_t index = outcomes->size();
+    if (index == items.size()) return false;
+    item->emplace(api, call, Body(&items[index]), outcomes->emplace_back());
+    return true;
+  };
+  admin::BulkRequests::run(api.context().control.jobs(), "API batch", next, std::bind_front(answer, outcomes),
+                           call.now);
+}
+
+template <class Item>
 void one(ApiServer& api, const Call& call) {
-  act(api, call.body.get(), call.now, [call](const Outcome& outcome) {
+  run_items<Item>(api, call, {call.body.get(), 1}, [call](const Outcomes& outcomes) {
+    const Outcome& outcome = outcomes->front();
     outcome.code == Code::ok ? call.ok() : call.fail(outcome.code, outcome.message);
   });
 }
 
-template <Act act>
+template <class Item>
 void many(ApiServer& api, const Call& call) {
   const auto* items = call.body->if_array();
   if (items == nullptr) return call.fail(Code::bad_parameter, "the body must be a list");
-  if (items->empty()) return call.ok(Json::array({}));
-  struct Batch {
-    std::vector<Json> outcomes;
-    std::size_t missing;
-  };
-  const auto batch = std::make_shared<Batch>(Batch{std::vector<Json>(items->size()), items->size()});
-  for (std::size_t i = 0; i < items->size(); ++i) {
-    act(api, &(*items)[i], call.now, [call, batch, i](const Outcome& outcome) {
-      batch->outcomes[i] = outcome.json();
-      if (--batch->missing == 0) call.ok(Json::array(batch->outcomes));
+  run_items<Item>(api, call, {items->data(), items->size()}, [&api, call](const Outcomes& outcomes) {
+    answer_in_background(api, call, outcomes->size(), [outcomes](const Call& detached) {
+      detached.ok(Json::array(*outcomes, std::mem_fn(&Outcome::json)));
     });
-  }
+  });
 }
 
 constexpr Endpoint publish_rows[] = {
@@ -173,7 +213,7 @@ constexpr Endpoint publish_rows[] = {
      .path = "/mqtt/publish",
      .name = "mqtt_publish",
      .help = "Publish a message to the cluster",
-     .run = one<publish_one>,
+     .run = one<PublishItem>,
      .body = "Publish",
      .audited = false,
      .open_to_publishers = true},
@@ -181,19 +221,19 @@ constexpr Endpoint publish_rows[] = {
      .path = "/mqtt/subscribe",
      .name = "mqtt_subscribe",
      .help = "Subscribe on behalf of a client connected to any node",
-     .run = one<subscribe_one>,
+     .run = one<SubscriptionItem<true>>,
      .body = "Subscribe"},
     {.method = "POST",
      .path = "/mqtt/unsubscribe",
      .name = "mqtt_unsubscribe",
      .help = "Unsubscribe on behalf of a connected client",
-     .run = one<unsubscribe_one>,
+     .run = one<SubscriptionItem<false>>,
      .body = "Unsubscribe"},
     {.method = "POST",
      .path = "/mqtt/publish_batch",
      .name = "mqtt_publish_batch",
      .help = "Publish a batch of messages",
-     .run = many<publish_one>,
+     .run = many<PublishItem>,
      .data = "[Outcome]",
      .body = "[Publish]",
      .audited = false,
@@ -202,14 +242,14 @@ constexpr Endpoint publish_rows[] = {
      .path = "/mqtt/subscribe_batch",
      .name = "mqtt_subscribe_batch",
      .help = "Add a batch of subscriptions",
-     .run = many<subscribe_one>,
+     .run = many<SubscriptionItem<true>>,
      .data = "[Outcome]",
      .body = "[Subscribe]"},
     {.method = "POST",
      .path = "/mqtt/unsubscribe_batch",
      .name = "mqtt_unsubscribe_batch",
      .help = "Remove a batch of subscriptions",
-     .run = many<unsubscribe_one>,
+     .run = many<SubscriptionItem<false>>,
      .data = "[Outcome]",
      .body = "[Unsubscribe]"},
 };

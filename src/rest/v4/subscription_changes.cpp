@@ -10,13 +10,13 @@ namespace meshmq::rest {
 namespace {
 
 /// Options have a question of their own, which older nodes refuse instead of ignoring them.
-Question subscription_question(const admin::SubscriptionChange& wanted) {
+Question subscription_question(const std::string& client_id, const admin::SubscriptionChange& wanted) {
   const auto digit = [](auto value) { return std::to_string(static_cast<int>(value)); };
   const bool has_options =
       wanted.no_local || wanted.retain_as_published || wanted.retain_handling != mqtt::RetainHandling::send;
   const char* subscribing = has_options ? "subscribe_with_options" : "subscribe";
   return {wanted.subscribe ? subscribing : "unsubscribe",
-          {{"clientid", wanted.client_id},
+          {{"clientid", client_id},
            {"topic", wanted.filter},
            {"qos", digit(wanted.qos)},
            {"nl", digit(wanted.no_local)},
@@ -24,31 +24,37 @@ Question subscription_question(const admin::SubscriptionChange& wanted) {
            {"rh", digit(wanted.retain_handling)}}};
 }
 
-void change_subscriptions_from(ApiServer& api,
-                               const std::shared_ptr<const std::vector<admin::SubscriptionChange>>& changes,
-                               std::size_t index, Now now, const ReportDone& done) {
-  if (changes->empty()) return done(Report{});
-  api.ask_all(subscription_question((*changes)[index]), now, [=, &api](const Gathered& gathered) {
+struct ClientChanges {
+  std::string client_id;
+  std::vector<admin::SubscriptionChange> list;
+  ReportDone done;
+};
+
+void change_subscriptions_from(ApiServer& api, const std::shared_ptr<const ClientChanges>& changes,
+                               std::size_t index, Now now) {
+  if (changes->list.empty()) return changes->done(Report{});
+  const Question question = subscription_question(changes->client_id, changes->list[index]);
+  api.ask_all(question, now, [=, &api](const Gathered& gathered) {
     for (const auto& [name, report] : gathered.reports) {
       if (report.rows.empty()) continue;
-      if (index + 1 == changes->size()) return done({.total = 1, .rows = {name}});
+      if (index + 1 == changes->list.size()) return changes->done({.total = 1, .rows = {name}});
       // A job is told the time, from which the next timeout counts.
       return api.context().control.jobs().start("subscriptions", [=, &api](Budget&, Now later) {
-        change_subscriptions_from(api, changes, index + 1, later, done);
+        change_subscriptions_from(api, changes, index + 1, later);
         return true;
       });
     }
     const Report* failed = gathered.failure();
-    done(failed != nullptr ? *failed : Report::failure(Code::not_online, "channel_not_found"));
+    changes->done(failed != nullptr ? *failed : Report::failure(Code::not_online, "channel_not_found"));
   });
 }
 
 }  // namespace
 
-void change_subscriptions(ApiServer& api, std::vector<admin::SubscriptionChange> changes, Now now,
-                          const ReportDone& done) {
-  change_subscriptions_from(
-      api, std::make_shared<const std::vector<admin::SubscriptionChange>>(std::move(changes)), 0, now, done);
+void change_subscriptions(ApiServer& api, std::string client_id,
+                          std::vector<admin::SubscriptionChange> changes, Now now, const ReportDone& done) {
+  ClientChanges all{std::move(client_id), std::move(changes), done};
+  change_subscriptions_from(api, std::make_shared<const ClientChanges>(std::move(all)), 0, now);
 }
 
 void report_subscription_change(ApiServer& api, const Question& question, Now now, const ReportDone& done) {

@@ -1,6 +1,7 @@
 #pragma once
 // Runs admin::change_subscription() on the node that the client is connected to.
 
+#include <string>
 #include <vector>
 
 #include "admin/operations/clients.hpp"
@@ -9,8 +10,9 @@
 namespace meshmq::rest {
 
 /// Applies the changes in order, until one fails. `done` gets that failure, or the client's node as a row.
-void change_subscriptions(ApiServer& api, std::vector<admin::SubscriptionChange> changes, Now now,
-                          const ReportDone& done);
+/// `client_id` applies to all changes.
+void change_subscriptions(ApiServer& api, std::string client_id,
+                          std::vector<admin::SubscriptionChange> changes, Now now, const ReportDone& done);
 /// One node's part. The report has a row if the client is connected here.
 void report_subscription_change(ApiServer& api, const Question& question, Now now, const ReportDone& done);
 

@@ -3,7 +3,7 @@
 #include <memory>
 #include "admin/context/bulk.hpp"
 #include "admin/context/listing.hpp"
-#include "admin/data/backup.hpp"
+#include "admin/data/backup_import.hpp"
 #include "rest/server/redaction.hpp"
 #include "rest/v5/answers.hpp"
 #include "rest/v5/form_reader.hpp"
@@ -76,12 +76,16 @@ class FormUpload : public std::enable_shared_from_this<FormUpload> {
     // Its configuration can name files on the node, which a request must not make it read.
     if (form_.filename().ends_with(".tar.gz"))
       return fail(Errc::unsupported, "import an export of EMQX 5 with `meshmq_ctl data import`");
-    return stored && piece_.empty() ? file_->commit(form_.filename()) : stored;
+    if (!stored || !piece_.empty()) return stored;
+    return admin::check_import_size(file_->contents(), bytes_max_).and_then([this] {
+      return file_->commit(form_.filename());
+    });
   }
 
   admin::Context& context_;
   Call call_;
   const std::shared_ptr<admin::DraftFile> file_;
+  const std::size_t bytes_max_ = context_.backups->bytes_max();
   FormReader form_;
   std::string piece_;
 };

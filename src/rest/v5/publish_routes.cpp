@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include "admin/context/bulk_requests.hpp"
 #include "admin/operations/messages.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
@@ -40,7 +41,8 @@ std::string decoded_payload(Body& body) {
   return bytes.value_or(std::string());
 }
 
-admin::Checked<mqtt::MessagePtr> read_message(ApiServer& api, const boost::json::value& value, Now now) {
+admin::Checked<mqtt::MessagePtr> read_message(ApiServer& api, const Call& call,
+                                              const boost::json::value& value) {
   Body body(&value);
   const boost::json::value none(boost::json::object_kind);
   if (body.has("properties") && !body.find("properties")->is_object())
@@ -57,11 +59,12 @@ admin::Checked<mqtt::MessagePtr> read_message(ApiServer& api, const boost::json:
       .payload_is_text = properties.integer("payload_format_indicator", 0, 0, 1) == 1,
       .content_type = properties.short_text("content_type"),
       .response_topic = properties.short_text("response_topic"),
-      .correlation_data = properties.short_text("correlation_data")};
+      .correlation_data = properties.short_text("correlation_data"),
+      .by_publisher_key = call.only_publishes};
   read_user_properties(properties, request);
   if (!body.good() || !properties.good())
     return fail(Errc::invalid_argument, (body.good() ? properties : body).problem());
-  return admin::make_message(api.context().control, request, now);
+  return admin::make_message(api.context().control, request, call.now);
 }
 
 Json publish_reason(mqtt::ReasonCode reason, std::string_view message) {
@@ -87,37 +90,59 @@ void submit_message(ApiServer& api, const mqtt::MessagePtr& message, Now now,
 }
 
 void post_publish(ApiServer& api, const Call& call) {
-  const auto message = read_message(api, *call.body, call.now);
+  const auto message = read_message(api, call, *call.body);
   if (!message) return bad_request(call, message.error().message);
   submit_message(api, *message, call.now,
                  [call](unsigned code, const Json& result) { call.raw(result.text(), code); });
 }
 
+/// Checks all messages, and then publishes them in order.
+class BulkPublish {
+ public:
+  BulkPublish(ApiServer& api, Call call) : api_(api), call_(std::move(call)) {}
+
+  bool next(admin::BulkRequests& requests, Now now) {
+    if (messages_.size() < call_.body->get_array().size()) return read_next();
+    const std::size_t index = results_.size();
+    if (index == messages_.size()) return false;
+    results_.emplace_back();
+    submit_message(api_, messages_[index], now,
+                   [this, index, finished = requests.begin(messages_[index]->payload().size())](
+                       unsigned code, const Json& result) {
+                     results_[index] = result;
+                     worst_ = std::max(worst_, code);
+                     finished();
+                   });
+    return true;
+  }
+
+  void answer() const {
+    error_.empty() ? call_.raw(Json::array(results_).text(), worst_) : bad_request(call_, error_);
+  }
+
+ private:
+  bool read_next() {
+    const auto message = read_message(api_, call_, call_.body->get_array()[messages_.size()]);
+    if (!message) error_ = fmt::format("message {}: {}", messages_.size() + 1, message.error().message);
+    if (message) messages_.push_back(*message);
+    return message.has_value();
+  }
+
+  ApiServer& api_;
+  const Call call_;
+  std::vector<mqtt::MessagePtr> messages_;
+  std::vector<Json> results_;
+  std::string error_;
+  unsigned worst_ = 200;
+};
+
 void post_publish_bulk(ApiServer& api, const Call& call) {
   if (!call.body->is_array() || call.body->get_array().empty())
     return bad_request(call, "the body must be a list of at least one message");
-  std::vector<mqtt::MessagePtr> messages;
-  for (const boost::json::value& item : call.body->get_array()) {
-    const auto message = read_message(api, item, call.now);
-    if (!message)
-      return bad_request(call, fmt::format("message {}: {}", messages.size() + 1, message.error().message));
-    messages.push_back(*message);
-  }
-  struct Bulk {
-    Call call;
-    std::vector<Json> results;
-    std::size_t finished = 0;
-    unsigned worst = 200;
-  };
-  const auto bulk = std::make_shared<Bulk>(Bulk{call, std::vector<Json>(messages.size())});
-  for (std::size_t i = 0; i < messages.size(); ++i) {
-    submit_message(api, messages[i], call.now, [bulk, i](unsigned code, const Json& result) {
-      bulk->results[i] = result;
-      bulk->worst = std::max(bulk->worst, code);
-      if (++bulk->finished == bulk->results.size())
-        bulk->call.raw(Json::array(bulk->results).text(), bulk->worst);
-    });
-  }
+  const auto bulk = std::make_shared<BulkPublish>(api, call);
+  admin::BulkRequests::run(api.context().control.jobs(), "bulk publish",
+                           std::bind_front(&BulkPublish::next, bulk),
+                           std::bind_front(&BulkPublish::answer, bulk), call.now);
 }
 
 constexpr unsigned publish_statuses[] = {202, 503};

@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "admin/context/bulk_requests.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/v4/subscription_changes.hpp"
 #include "rest/v5/answers.hpp"
@@ -25,7 +26,6 @@ admin::Checked<Changes> read_subscriptions(const Call& call, bool subscribes) {
        is_bulk(call) ? std::span(items->data(), items->size()) : std::span(call.body.get(), 1)) {
     Body body(&item);
     changes.push_back({.subscribe = subscribes,
-                       .client_id = std::string(call.get("clientid")),
                        .filter = body.needed("topic"),
                        .qos = static_cast<mqtt::QoS>(body.integer("qos", 0, 0, 2)),
                        .no_local = body.integer("nl", 0, 0, 1) == 1,
@@ -37,9 +37,10 @@ admin::Checked<Changes> read_subscriptions(const Call& call, bool subscribes) {
   return changes;
 }
 
-Json subscribed_object(const std::string& node_name, const admin::SubscriptionChange& made) {
+Json subscribed_object(const std::string& node_name, std::string_view client_id,
+                       const admin::SubscriptionChange& made) {
   return Json::object({{"node", node_name},
-                       {"clientid", made.client_id},
+                       {"clientid", client_id},
                        {"topic", made.filter},
                        {"qos", static_cast<int>(made.qos)},
                        {"nl", made.no_local ? 1 : 0},
@@ -51,13 +52,15 @@ template <bool subscribes>
 void post_subscriptions(ApiServer& api, const Call& call) {
   const auto changes = read_subscriptions(call, subscribes);
   if (!changes) return bad_request(call, changes.error().message);
-  change_subscriptions(
-      api, *changes, call.now, [call, made = std::make_shared<Changes>(*changes)](const Report& report) {
-        if (report.code != Code::ok) return call.fail(report.code, report.message);
-        if (!subscribes) return call.ok();
-        const auto convert = [&](const auto& one) { return subscribed_object(report.rows.front(), one); };
-        call.ok(is_bulk(call) ? Json::array(*made, convert) : convert(made->front()));
-      });
+  change_subscriptions(api, std::string(call.get("clientid")), *changes, call.now,
+                       [call, made = std::make_shared<Changes>(*changes)](const Report& report) {
+                         if (report.code != Code::ok) return call.fail(report.code, report.message);
+                         if (!subscribes) return call.ok();
+                         const auto convert = [&](const auto& one) {
+                           return subscribed_object(report.rows.front(), call.get("clientid"), one);
+                         };
+                         call.ok(is_bulk(call) ? Json::array(*made, convert) : convert(made->front()));
+                       });
 }
 
 void post_kicks(ApiServer& api, const Call& call) {
@@ -67,13 +70,15 @@ void post_kicks(ApiServer& api, const Call& call) {
   };
   if (ids == nullptr || !std::all_of(ids->begin(), ids->end(), is_id))
     return bad_request(call, "the body must be a list of client IDs");
-  if (ids->empty()) return call.ok();
-  const auto missing = std::make_shared<std::size_t>(ids->size());
-  for (const boost::json::value& id : *ids) {
-    admin::kick_client(api.context(), std::string(id.get_string()), call.now, [call, missing](bool) {
-      if (--*missing == 0) call.ok();
-    });
-  }
+  const auto kick_next = [&api, ids, next = std::size_t{0}](admin::BulkRequests& requests, Now now) mutable {
+    if (next == ids->size()) return false;
+    admin::kick_client(api.context(), std::string((*ids)[next++].get_string()), now,
+                       [finished = requests.begin()](bool) { finished(); });
+    return true;
+  };
+  // The call owns `ids`.
+  const auto answer = [call] { call.ok(); };
+  admin::BulkRequests::run(api.context().control.jobs(), "bulk kick", kick_next, answer, call.now);
 }
 
 constexpr Endpoint session_route_rows[] = {

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <strings.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -67,6 +68,7 @@ class DraftOnDisk final : public admin::DraftFile {
   Result<void> append(std::string_view bytes) override {
     // One large sync at the end would delay the commits of sessions on the same disk.
     constexpr std::uint64_t unsynced_max = 16 << 20;
+    if (auto fits = check_free_space(bytes.size()); !fits) return fits;
     for (size_ += bytes.size(); !bytes.empty();) {
       const ssize_t count = ::write(fd_->get(), bytes.data(), bytes.size());
       if (count < 0 && errno != EINTR) return backup_io_error("write to", path_.parent_path());
@@ -83,6 +85,20 @@ class DraftOnDisk final : public admin::DraftFile {
   }
 
  private:
+  /// The stores share this disk. A small export stays possible even when it is nearly full.
+  Result<void> check_free_space(std::uint64_t bytes) const {
+    constexpr std::uint64_t always_allowed = 1 << 20;
+    constexpr std::uint64_t reserve_max = 256 << 20;
+    struct statvfs disk {};
+    if (size_ + bytes <= always_allowed || ::fstatvfs(fd_->get(), &disk) != 0 || disk.f_blocks == 0)
+      return {};
+    const auto reserve = std::min<std::uint64_t>(reserve_max, disk.f_blocks * disk.f_frsize / 10);
+    if (disk.f_bavail * disk.f_frsize >= reserve + bytes) return {};
+    return fail(Errc::io,
+                fmt::format("not enough free space in {}: {} MB must remain for the stores in node.data_dir",
+                            path_.parent_path().string(), reserve >> 20));
+  }
+
   Result<void> sync() {
     if (::fsync(fd_->get()) != 0) return backup_io_error("write to", path_.parent_path());
     synced_ = size_;
