@@ -123,6 +123,7 @@ meshmq_e2e_test(browser/dashboard_refusals)
 meshmq_e2e_test(browser/dashboard_rules)
 meshmq_e2e_test(browser/dashboard_tasks)
 meshmq_e2e_test(browser/dashboard_tree)
+meshmq_e2e_test(browser/dashboard_usability)
 
 meshmq_e2e_test(clustering/cluster_health)
 meshmq_e2e_test(clustering/cluster_start)
@@ -230,7 +231,8 @@ set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200
 # The walk through every page is the longest test, and Chromium alone keeps a core busy.
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl e2e.dashboard_operating e2e.dashboard_queues
-                     e2e.dashboard_tasks e2e.dashboard_tree e2e.dashboard_refusals PROPERTIES PROCESSORS 2)
+                     e2e.dashboard_tasks e2e.dashboard_tree e2e.dashboard_refusals e2e.dashboard_usability
+                     PROPERTIES PROCESSORS 2)
 
 add_test(NAME e2e.chaos COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/cluster/chaos.py --seconds 12 split)
 set_tests_properties(e2e.chaos PROPERTIES LABELS e2e TIMEOUT 240 SKIP_RETURN_CODE 77

@@ -1,3 +1,4 @@
+import { enDrops } from "./en_drops";
 import { enParams } from "./en_params";
 import { enQueues } from "./en_queues";
 import { enTap } from "./en_tap";
@@ -51,6 +52,7 @@ export const en = {
   "common.failed": "Failed",
   "common.never": "never",
   "common.forever": "permanent",
+  "common.discardChanges": "Leave this page and discard your unsaved changes?",
   "common.noLimit": "unlimited",
   "common.details": "Details",
   "common.client": "Client",
@@ -115,6 +117,8 @@ export const en = {
   "overview.split": "Network partition: the nodes disagree about which members are running.",
   "overview.forwarded": "Forwarded between nodes",
   "overview.graph": "Nodes and their links",
+  "overview.anonymous": "Anonymous clients can connect from other hosts ({listeners}).",
+  "overview.anonymousRemedy": "Set allow_anonymous to false.",
   "overview.waiting": "Waiting for data.",
   "safety.title": "Data safety",
   "safety.attention": "Needs attention",
@@ -227,6 +231,7 @@ export const en = {
   "clients.subscriptions": "Subscriptions",
   "clients.inflight": "Inflight",
   "clients.queue": "Queue",
+  "clients.queueBytes": "up to {size}",
   "clients.queueDropped": "Dropped (queue full)",
   "clients.kept": "Storage",
   "clients.keptCopy": "on disk, replicated to",
@@ -440,6 +445,7 @@ export const en = {
   "settings.default": "Default",
   "settings.hot": "without restart",
   "settings.restart": "after a restart",
+  "settings.perNode": "This value usually differs between nodes. Leave the box clear to change only {node}.",
   "settings.cluster": "Apply on all nodes",
   "settings.search": "Key or description",
   "settings.changedOnly": "Non-default values only",
@@ -607,6 +613,7 @@ export const en = {
   "sinks.deleteHelp":
     "Delete the resource {id}? This is refused while an enabled rule uses it or it has a backlog.",
 
+  ...enDrops,
   ...enParams,
   ...enQueues,
   ...enTap,

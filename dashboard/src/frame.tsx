@@ -8,9 +8,11 @@ import {
   useComputedColorScheme,
   useMantineColorScheme,
 } from "@mantine/core";
+import { useDocumentTitle } from "@mantine/hooks";
 import { CircleUser, Languages, Menu as MenuIcon, Moon, Sun } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
 import { Link, useLocation } from "wouter";
+import { nameOf } from "./address";
 import { logOut } from "./api";
 import { setLanguage, useLanguage, useText } from "./i18n";
 import { activeAlarms, useHere, useLiveValue } from "./live";
@@ -113,6 +115,16 @@ function Account() {
   );
 }
 
+/** Names the item and the page in the browser's tabs and history. */
+function usePageTitle(location: string): void {
+  const t = useText();
+  const [, section, item = ""] = location.split("/");
+  const page = usePageGroups()
+    .flatMap((group) => group.pages)
+    .find(({ to }) => to === `/${section}`);
+  useDocumentTitle([nameOf(item), page && t(page.text), t("app.title")].filter(Boolean).join(" · "));
+}
+
 export function Frame({ children }: { children: ReactNode }) {
   const t = useText();
   const state = useLiveValue((live) => live.state);
@@ -120,6 +132,7 @@ export function Frame({ children }: { children: ReactNode }) {
   const viewer = useViewer();
   const [open, setOpen] = useState(false);
   const [location] = useLocation();
+  usePageTitle(location);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the menu closes when the page changes
   useEffect(() => {
     setOpen(false);
@@ -130,10 +143,10 @@ export function Frame({ children }: { children: ReactNode }) {
       <button type="button" className="skip" onClick={() => document.getElementById("main")?.focus()}>
         {t("nav.skip")}
       </button>
-      <div className="sidebar">
+      <aside className="sidebar">
         <Brand />
         <Navigation />
-      </div>
+      </aside>
       <Drawer
         opened={open}
         onClose={() => setOpen(false)}

@@ -55,7 +55,6 @@ async function voiceOf(language: Language): Promise<Voice> {
 function speak(next: Voice): void {
   voice = next;
   document.documentElement.lang = next.language === "zh" ? "zh-CN" : "en";
-  document.title = next.t("app.title");
   for (const listener of listeners) listener();
 }
 

@@ -1,5 +1,6 @@
 // Logging in; a password that everybody knows must be changed first.
 
+import { useDocumentTitle } from "@mantine/hooks";
 import { useState } from "react";
 import { ApiError, logIn } from "./api";
 import { Logo, Preferences } from "./frame";
@@ -20,6 +21,7 @@ interface Known {
 
 export function Login() {
   const t = useText();
+  useDocumentTitle(t("app.title"));
   const over = useLoginOver();
   const [known, setKnown] = useState<Known | null>(null);
   const submit = async ({ username = "", password = "" }: Values) => {

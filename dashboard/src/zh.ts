@@ -1,5 +1,6 @@
 import type { en } from "./en";
 
+import { zhDrops } from "./zh_drops";
 import { zhParams } from "./zh_params";
 import { zhQueues } from "./zh_queues";
 import { zhTap } from "./zh_tap";
@@ -53,6 +54,7 @@ export const zh: Record<keyof typeof en, string> = {
   "common.failed": "未完成",
   "common.never": "从未",
   "common.forever": "永久",
+  "common.discardChanges": "离开此页面并放弃未保存的更改？",
   "common.noLimit": "不限",
   "common.details": "详情",
   "common.client": "客户端",
@@ -117,6 +119,8 @@ export const zh: Record<keyof typeof en, string> = {
   "overview.split": "集群已分裂：各节点看到的成员不同。",
   "overview.forwarded": "节点间转发",
   "overview.graph": "节点及其链路",
+  "overview.anonymous": "匿名客户端可以从其他主机连接（{listeners}）。",
+  "overview.anonymousRemedy": "请将 allow_anonymous 设为 false。",
   "overview.waiting": "等待首批数据。",
   "safety.title": "数据安全",
   "safety.attention": "需要处理",
@@ -227,6 +231,7 @@ export const zh: Record<keyof typeof en, string> = {
   "clients.subscriptions": "订阅",
   "clients.inflight": "飞行窗口",
   "clients.queue": "队列",
+  "clients.queueBytes": "最多 {size}",
   "clients.queueDropped": "队列满丢弃",
   "clients.kept": "保存位置",
   "clients.keptCopy": "磁盘，副本位于",
@@ -434,6 +439,7 @@ export const zh: Record<keyof typeof en, string> = {
   "settings.default": "默认值",
   "settings.hot": "立即",
   "settings.restart": "重启后",
+  "settings.perNode": "此值通常因节点而异。不勾选则只更改 {node}。",
   "settings.cluster": "应用到所有节点",
   "settings.search": "键或含义",
   "settings.changedOnly": "仅显示与默认值不同的",
@@ -593,6 +599,7 @@ export const zh: Record<keyof typeof en, string> = {
   "sinks.discardHelp": "等待写入 {id} 的所有记录（上次刷新时为 {n} 条）将被删除，不再投递。此操作无法撤销。",
   "sinks.deleteHelp": "删除资源 {id}？若有已启用的规则在使用它，或它仍有积压，删除会被拒绝。",
 
+  ...zhDrops,
   ...zhParams,
   ...zhQueues,
   ...zhTap,

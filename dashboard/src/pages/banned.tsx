@@ -4,6 +4,7 @@ import { path, post, remove } from "../api";
 import { given, moment } from "../format";
 import { useText } from "../i18n";
 import { ConfirmButton, Form, FormButton, Page, Refresh, Tag, useAct } from "../parts/basics";
+import { Mono } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
 import { useSession } from "../session";
@@ -87,7 +88,7 @@ export function Banned() {
           {
             title: t("banned.who"),
             sort: (row) => row.who,
-            cell: (row) => <span className="mono">{row.who}</span>,
+            cell: (row) => <Mono>{row.who}</Mono>,
           },
           {
             title: t("common.reason"),

@@ -8,6 +8,7 @@ import {
   ActButton,
   Card,
   ErrorNote,
+  Exact,
   FormButton,
   Loading,
   Meter,
@@ -18,27 +19,48 @@ import {
   Tag,
   useAct,
 } from "../parts/basics";
-import { NodeLink } from "../parts/links";
+import { Mono, NodeLink } from "../parts/links";
 import { DataTable } from "../parts/table";
-import type { Client, Subscription } from "../types";
+import type { Client, ConfigRow, Subscription } from "../types";
 import { BanForm } from "./banned";
 import { KickButton, version } from "./clients";
 import { BacklogTable } from "./queues/backlog";
 import { ClientRefusals } from "./refusals";
 
-function Fill({ label, value, max }: { label: string; value: number; max: number }) {
+function Fill({ label, value, max, limit }: { label: string; value: number; max: number; limit?: string }) {
   const t = useText();
   return (
     <div>
       <div className="row" style={{ justifyContent: "space-between", fontSize: 13, marginBottom: 5 }}>
         <span className="hint">{label}</span>
         <span>
-          {count(value)} / {max === 0 ? t("common.noLimit") : count(max)}
+          {count(value)} / {limit ?? (max === 0 ? t("common.noLimit") : count(max))}
         </span>
       </div>
       <Meter value={max === 0 ? 0 : value / max} label={label} />
     </div>
   );
+}
+
+/** A queue is limited in bytes too, unless `max_mqueue_len` is 0. The API reports only the limit in messages. */
+function QueueFill({ client }: { client: Client }) {
+  const t = useText();
+  const { zone, max_mqueue: max } = client;
+  // These are the settings of the serving node. If the client's node has others, config_drift is raised.
+  const _prefix = `zone.${zone}.max_mqueue_`;
+  const found = useQuery({
+    queryKey: ["configs", _prefix],
+    queryFn: () => get<ConfigRow[]>("configs", { _prefix }),
+  });
+  const [length, size] = ["len", "bytes"].map(
+    (name) => found.data?.data.find(({ key }) => key === _prefix + name)?.value,
+  );
+  const limits = [
+    max > 0 && count(max),
+    length !== "0" && t("clients.queueBytes", { size: size ?? "max_mqueue_bytes" }),
+  ];
+  const limit = limits.filter(Boolean).join(", ") || t("common.noLimit");
+  return <Fill label={t("clients.queue")} value={client.mqueue_len} max={max} limit={limit} />;
 }
 
 function Subscriptions({ id }: { id: string }) {
@@ -60,7 +82,7 @@ function Subscriptions({ id }: { id: string }) {
           {
             title: t("subs.filter"),
             sort: (row) => row.topic,
-            cell: (row) => <span className="mono">{row.topic}</span>,
+            cell: (row) => <Mono>{row.topic}</Mono>,
           },
           { title: t("common.qos"), kind: "num", sort: (row) => row.qos, cell: (row) => row.qos },
           {
@@ -136,7 +158,7 @@ export function ClientDetail({ id }: { id: string }) {
   const client = found.data?.data[0];
   return (
     <Page
-      title={<span className="mono">{id}</span>}
+      title={<Mono>{id}</Mono>}
       aside={
         <div className="row">
           <Refresh
@@ -176,7 +198,7 @@ export function ClientDetail({ id }: { id: string }) {
                       </Tag>,
                     ],
                     [t("common.node"), <NodeLink key="node" node={client.node} />],
-                    [t("clients.username"), given(client.username)],
+                    [t("clients.username"), <Exact key="username">{given(client.username)}</Exact>],
                     [
                       t("clients.address"),
                       <span key="address" className="mono">{`${client.ip_address}:${client.port}`}</span>,
@@ -196,7 +218,7 @@ export function ClientDetail({ id }: { id: string }) {
             <Card title={t("clients.session")}>
               <div className="stack">
                 <Fill label={t("clients.inflight")} value={client.inflight} max={client.max_inflight} />
-                <Fill label={t("clients.queue")} value={client.mqueue_len} max={client.max_mqueue} />
+                <QueueFill client={client} />
                 <Fill
                   label={t("clients.awaitingRel")}
                   value={client.awaiting_rel}

@@ -3,7 +3,7 @@ import { path, remove } from "../api";
 import { given, roughly } from "../format";
 import { useText } from "../i18n";
 import { useNodeNames } from "../live";
-import { ConfirmButton, Page, Refresh, Tag, useAct } from "../parts/basics";
+import { ConfirmButton, Exact, Page, Refresh, Tag, useAct } from "../parts/basics";
 import { useHistoryState } from "../parts/history_state";
 import { ClientLink, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
@@ -110,7 +110,11 @@ export function Clients() {
             sort: (row) => row.clientid,
             cell: (row) => <ClientLink id={row.clientid} />,
           },
-          { title: t("clients.username"), sort: (row) => row.username, cell: (row) => given(row.username) },
+          {
+            title: t("clients.username"),
+            sort: (row) => row.username,
+            cell: (row) => <Exact>{given(row.username)}</Exact>,
+          },
           {
             title: t("clients.state"),
             sort: (row) => row.connected,

@@ -6,8 +6,17 @@ import { useState } from "react";
 import { get, path, remove } from "../api";
 import { bytes, given } from "../format";
 import { useText } from "../i18n";
-import { ConfirmButton, DialogAbout, ErrorNote, Loading, Page, Refresh, useAct } from "../parts/basics";
-import { NodeLink } from "../parts/links";
+import {
+  ConfirmButton,
+  DialogAbout,
+  ErrorNote,
+  Exact,
+  Loading,
+  Page,
+  Refresh,
+  useAct,
+} from "../parts/basics";
+import { Mono, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
 import { decode, hex } from "../payload";
@@ -74,7 +83,7 @@ export function Retained() {
                 style={{ background: "none", border: 0, padding: 0, cursor: "pointer", textAlign: "left" }}
                 onClick={() => setShown(row.topic)}
               >
-                {row.topic}
+                <Exact>{row.topic}</Exact>
               </button>
             ),
           },
@@ -88,7 +97,7 @@ export function Retained() {
           {
             title: t("common.from"),
             sort: (row) => row.from_clientid,
-            cell: (row) => <span className="mono">{given(row.from_clientid)}</span>,
+            cell: (row) => <Mono>{given(row.from_clientid)}</Mono>,
           },
           { title: t("retained.publishedAt"), sort: (row) => row.publish_at, cell: (row) => row.publish_at },
           {
@@ -108,7 +117,7 @@ export function Retained() {
         subject={shown}
         onClose={() => setShown(null)}
         size="lg"
-        title={(topic) => <span className="mono">{topic}</span>}
+        title={(topic) => <Mono>{topic}</Mono>}
       >
         {(topic) => <Payload topic={topic} />}
       </DialogAbout>
@@ -133,7 +142,7 @@ export function Delayed() {
           {
             title: t("common.topic"),
             sort: (row) => row.topic,
-            cell: (row) => <span className="mono">{row.topic}</span>,
+            cell: (row) => <Mono>{row.topic}</Mono>,
           },
           { title: t("delayed.due"), sort: (row) => row.expected_at, cell: (row) => row.expected_at },
           { title: t("common.qos"), kind: "num", sort: (row) => row.qos, cell: (row) => row.qos },
@@ -146,7 +155,7 @@ export function Delayed() {
           {
             title: t("common.from"),
             sort: (row) => row.from_clientid,
-            cell: (row) => <span className="mono">{given(row.from_clientid)}</span>,
+            cell: (row) => <Mono>{given(row.from_clientid)}</Mono>,
           },
           { title: t("common.node"), sort: (row) => row.node, cell: (row) => <NodeLink node={row.node} /> },
           {

@@ -9,6 +9,8 @@ import { ClusterGraph } from "../parts/cluster_graph";
 import { useTimeRange } from "../parts/time_range";
 import type { LiveNode } from "../types";
 import { DataSafety } from "./data_safety";
+import { Drops } from "./drops";
+import { OpenAccess } from "./open_access";
 
 function Tile({ label, value, unit }: { label: string; value: string; unit?: string }) {
   return (
@@ -202,6 +204,7 @@ export function Overview() {
   return (
     <Page title={t("nav.overview")} aside={range.select}>
       {range.note}
+      <OpenAccess node={snapshot.node} />
       <DataSafety cluster={snapshot} connected={live.state === "open"} />
       <div className="grid-tiles">
         <Tile label={t("overview.connections")} value={count(now.connections)} />
@@ -211,6 +214,7 @@ export function Overview() {
         <Tile label={t("overview.out")} value={compact(now.sent)} unit={t("overview.rate")} />
         <Tile label={t("overview.dropped")} value={compact(now.dropped)} unit={t("overview.rate")} />
       </div>
+      <Drops />
       <div className="grid-two even">
         <Card
           title={t("overview.cluster")}

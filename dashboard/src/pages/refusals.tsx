@@ -7,8 +7,8 @@ import { useState } from "react";
 import { get } from "../api";
 import { count, moment } from "../format";
 import { useServerText, useText } from "../i18n";
-import { Refresh, Tag } from "../parts/basics";
-import { ClientLink, NodeLink } from "../parts/links";
+import { Exact, Refresh, Tag } from "../parts/basics";
+import { ClientLink, Mono, NodeLink } from "../parts/links";
 import { type Column, DataTable } from "../parts/table";
 import type { Refusal } from "../types";
 
@@ -31,7 +31,9 @@ function RefusalTable({ found, named }: { found: ReturnType<typeof useRefusals>;
     cell: (row) => (
       <>
         <div>{named && row.clientid && <ClientLink id={row.clientid} />}</div>
-        <div className="hint mono">{`${row.username} ${row.peername}`}</div>
+        <div className="hint mono">
+          <Exact>{row.username}</Exact> {row.peername}
+        </div>
       </>
     ),
   };
@@ -51,8 +53,7 @@ function RefusalTable({ found, named }: { found: ReturnType<typeof useRefusals>;
           sort: (row) => row.kind,
           cell: (row) => (
             <>
-              <Tag tone="warn">{t(`refusals.kind.${row.kind}`)}</Tag>{" "}
-              <span className="mono">{row.topic}</span>
+              <Tag tone="warn">{t(`refusals.kind.${row.kind}`)}</Tag> <Mono>{row.topic}</Mono>
               <div>{serverText(row.reason)}</div>
             </>
           ),

@@ -5,6 +5,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { get, post, put } from "../api";
 import { useServerText, useText } from "../i18n";
+import { useHere } from "../live";
 import {
   ActButton,
   DialogAbout,
@@ -31,6 +32,13 @@ const CHANGED = "conf set";
 const WORDS: Record<string, string[]> = { flag: ["on", "off"], boolean: ["true", "false"] };
 
 const text = (value: string) => (value === "" ? "–" : value);
+
+/** Whether the value describes one machine. A node cannot start with an address that its machine lacks. */
+function isPerNode({ key, type }: ConfigRow): boolean {
+  return (
+    (type === "address" && key.includes("listener.")) || ["node.rack", "cluster.mcast.iface"].includes(key)
+  );
+}
 
 function ValueInput({
   row,
@@ -72,7 +80,9 @@ function Edit({ row, onChanged, close }: { row: ConfigRow; onChanged: () => void
   const serverText = useServerText();
   const { act, busy } = useAct([["configs"]]);
   const [value, setValue] = useState(row.value === HIDDEN ? "" : row.value);
-  const [everywhere, setEverywhere] = useState(true);
+  const here = useHere();
+  // A cluster-wide value can be removed only on all nodes.
+  const [everywhere, setEverywhere] = useState(!isPerNode(row) || row.source === `${CHANGED} --cluster`);
   const [outcomes, setOutcomes] = useState<ConfigChange[]>([]);
   /** Nothing: as the other sources say. What did not simply happen stays to be read. */
   const change = async (to: string | null) => {
@@ -103,6 +113,7 @@ function Edit({ row, onChanged, close }: { row: ConfigRow; onChanged: () => void
       />
       <Checkbox
         label={t("settings.cluster")}
+        description={isPerNode(row) && t("settings.perNode", { node: here })}
         checked={everywhere}
         onChange={(event) => setEverywhere(event.currentTarget.checked)}
       />

@@ -1,7 +1,7 @@
 import { Select, TextInput } from "@mantine/core";
 import { useText } from "../i18n";
 import { Page, Refresh } from "../parts/basics";
-import { ClientLink, NodeLink } from "../parts/links";
+import { ClientLink, Mono, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
 import type { Subscription } from "../types";
@@ -53,7 +53,7 @@ export function Subscriptions() {
           {
             title: t("subs.filter"),
             sort: (row) => row.topic,
-            cell: (row) => <span className="mono">{row.topic}</span>,
+            cell: (row) => <Mono>{row.topic}</Mono>,
           },
           {
             title: t("common.client"),

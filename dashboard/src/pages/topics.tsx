@@ -7,7 +7,7 @@ import { get } from "../api";
 import { useText } from "../i18n";
 import { useHere, useNodeNames } from "../live";
 import { Card, ErrorNote, Loading, Note, Page, Refresh } from "../parts/basics";
-import { NodeLink } from "../parts/links";
+import { Mono, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
 import { TravelPicture } from "../parts/travel_picture";
@@ -39,7 +39,7 @@ function Routes() {
           {
             title: t("subs.filter"),
             sort: (row) => row.topic,
-            cell: (row) => <span className="mono">{row.topic}</span>,
+            cell: (row) => <Mono>{row.topic}</Mono>,
           },
           { title: t("common.node"), sort: (row) => row.node, cell: (row) => <NodeLink node={row.node} /> },
         ]}
@@ -95,7 +95,7 @@ function Explain() {
       {found.error && <ErrorNote error={found.error} />}
       {found.isLoading && asked && <Loading />}
       {found.data && asked && (
-        <Card title={<span className="mono">{asked.topic}</span>}>
+        <Card title={<Mono>{asked.topic}</Mono>}>
           {nobody(found.data.data) ? (
             <Note tone="warn">{t("topics.nobody")}</Note>
           ) : (

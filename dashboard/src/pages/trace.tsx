@@ -22,7 +22,7 @@ import {
   Tag,
   useAct,
 } from "../parts/basics";
-import { ClientLink, NodeLink } from "../parts/links";
+import { ClientLink, Mono, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
 import { useViewer } from "../session";
@@ -147,7 +147,7 @@ function Traces() {
           {
             title: t("trace.value"),
             sort: (row) => row.value,
-            cell: (row) => <span className="mono">{row.value}</span>,
+            cell: (row) => <Mono>{row.value}</Mono>,
           },
           {
             title: t("common.status"),
@@ -340,7 +340,7 @@ function SlowSubscriptions() {
           {
             title: t("common.topic"),
             sort: (row) => row.topic,
-            cell: (row) => <span className="mono">{row.topic}</span>,
+            cell: (row) => <Mono>{row.topic}</Mono>,
           },
           {
             title: t("trace.latency"),
@@ -401,7 +401,7 @@ function CountedTopics() {
           {
             title: t("common.topic"),
             sort: (row) => row.topic,
-            cell: (row) => <span className="mono">{row.topic}</span>,
+            cell: (row) => <Mono>{row.topic}</Mono>,
           },
           ...figures.map(([title, name]) => ({
             title: t(title),

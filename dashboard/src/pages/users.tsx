@@ -6,7 +6,7 @@ import { type ReactNode, useState } from "react";
 import { get, path, post, put, remove } from "../api";
 import { given, moment } from "../format";
 import { type TextKey, useText } from "../i18n";
-import { Card, ConfirmButton, FormButton, Note, Page, Refresh, useAct } from "../parts/basics";
+import { Card, ConfirmButton, Exact, FormButton, Note, Page, Refresh, useAct } from "../parts/basics";
 import { ChangePassword } from "../parts/change_password";
 import { type Field, FieldsForm, PASSWORD_MIN, type Values } from "../parts/fields_form";
 import { useList } from "../parts/list";
@@ -327,7 +327,11 @@ function ClientUsers({ by }: { by: "username" | "clientid" }) {
           {
             title: t(label),
             sort: (row) => row[by],
-            cell: (row) => <strong className="mono">{row[by]}</strong>,
+            cell: (row) => (
+              <strong className="mono">
+                <Exact>{row[by] ?? ""}</Exact>
+              </strong>
+            ),
           },
           {
             title: t("common.actions"),

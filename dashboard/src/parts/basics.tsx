@@ -3,7 +3,7 @@
 import { Button, type ButtonProps, Modal, Skeleton, Text } from "@mantine/core";
 import { type QueryKey, useQueryClient } from "@tanstack/react-query";
 import { RefreshCw } from "lucide-react";
-import { Fragment, type ReactNode, useRef, useState } from "react";
+import { Fragment, type ReactNode, useEffect, useRef, useState } from "react";
 import { ApiError } from "../api";
 import { useErrorText, useText } from "../i18n";
 import { useViewer } from "../session";
@@ -95,6 +95,20 @@ export function ErrorNote({ error }: { error: unknown }) {
   return <Note tone="bad">{errorText(error)}</Note>;
 }
 
+/** Marks the white space that a browser would hide or show as an ordinary space. Copying yields the exact text. */
+export function Exact({ children }: { children: string }) {
+  return children.split(/(^\s+|\s{2,}|\s$|[^\S ])/).map((part, index) =>
+    index % 2 === 0 ? (
+      part
+    ) : (
+      // biome-ignore lint/suspicious/noArrayIndexKey: the parts have only their position
+      <span key={index} className="spaces">
+        {part}
+      </span>
+    ),
+  );
+}
+
 /** A technical name. It is broken behind a colon or slash, not within a word. */
 export function Name({ children }: { children: string }) {
   return (
@@ -103,7 +117,7 @@ export function Name({ children }: { children: string }) {
         // biome-ignore lint/suspicious/noArrayIndexKey: the parts of a name have an order and nothing else
         <Fragment key={index}>
           {index > 0 && <wbr />}
-          {part}
+          <Exact>{part}</Exact>
         </Fragment>
       ))}
     </span>
@@ -183,12 +197,15 @@ export function Dialog({
   children: ReactNode;
 }) {
   const t = useText();
-  const used = useRef(open);
-  used.current ||= open;
-  if (!used.current) return null;
+  // The modal is mounted closed: it notes where to return the focus only when it changes to open.
+  const [mounted, setMounted] = useState(false);
+  useEffect(() => {
+    if (open) setMounted(true);
+  }, [open]);
+  if (!open && !mounted) return null;
   return (
     <Modal
-      opened={open}
+      opened={open && mounted}
       onClose={onClose}
       title={title}
       {...(size ? { size } : {})}

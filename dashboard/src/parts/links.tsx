@@ -2,6 +2,7 @@
 
 import { Link } from "wouter";
 import { clientPage, nodePage } from "../address";
+import { Exact } from "./basics";
 
 export function NodeLink({ node }: { node: string }) {
   return (
@@ -14,11 +15,15 @@ export function NodeLink({ node }: { node: string }) {
 export function ClientLink({ id }: { id: string }) {
   return (
     <Link to={clientPage(id)} className="link mono">
-      {id}
+      <Exact>{id}</Exact>
     </Link>
   );
 }
 
 export function Mono({ children }: { children: string }) {
-  return <span className="mono">{children}</span>;
+  return (
+    <span className="mono">
+      <Exact>{children}</Exact>
+    </span>
+  );
 }

@@ -113,7 +113,7 @@ export function DataTable<Row>({
       ) : rows.length === 0 ? (
         <div className="empty">{empty ?? t("common.none")}</div>
       ) : (
-        <div className="scroller" role="region" aria-label={label} tabIndex={0}>
+        <div className="scroller" role="group" aria-label={label} tabIndex={0}>
           <table className={hasActions ? "data with-actions" : "data"}>
             <thead>
               <tr>

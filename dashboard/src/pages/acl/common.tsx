@@ -3,7 +3,7 @@
 import { Select, TextInput } from "@mantine/core";
 import { type ReactNode, useState } from "react";
 import { useText } from "../../i18n";
-import { ErrorNote, Form, Tag, useAct } from "../../parts/basics";
+import { ErrorNote, Exact, Form, Tag, useAct } from "../../parts/basics";
 import { type List, useList } from "../../parts/list";
 import type { Column } from "../../parts/table";
 
@@ -30,7 +30,16 @@ export function useAcl<Row>(route: "acl" | "acl_lists", scope: Scope) {
 export function useNameColumn(scope: Scope): Column<Subject>[] {
   const t = useText();
   if (scope === "$all") return [];
-  return [{ title: t(`acl.${scope}`), cell: (row) => <strong className="mono">{nameOf(row)}</strong> }];
+  return [
+    {
+      title: t(`acl.${scope}`),
+      cell: (row) => (
+        <strong className="mono">
+          <Exact>{nameOf(row)}</Exact>
+        </strong>
+      ),
+    },
+  ];
 }
 
 export function Permission({ value }: { value: "allow" | "deny" }) {

@@ -7,6 +7,7 @@ import { useServerText, useText } from "../../i18n";
 import { ActButton, Card, ErrorNote, Loading, Note, Page, useAct } from "../../parts/basics";
 import { Inputs, ParamFields, typedParams } from "../../parts/params";
 import { tellFailed } from "../../parts/told";
+import { useLeaveGuard } from "../../parts/unsaved";
 import { useViewer } from "../../session";
 import type { ActionType, Params, Rule, RuleAction, RuleEvent } from "../../types";
 import { KEYS, NEW, useFixedList, useResources, useStored } from "./common";
@@ -129,6 +130,7 @@ function RuleForm({
     on_action_failed: stored?.on_action_failed ?? "continue",
   });
   const [actions, setActions] = useState<Draft[]>(stored?.actions ?? []);
+  const allowLeaving = useLeaveGuard([rule, actions]);
   const change = (part: Partial<typeof rule>) => setRule((old) => ({ ...old, ...part }));
   const readOnly = viewer || stored?.configured === true;
   const request = ({ id, name, params, fallbacks }: Draft): object => ({
@@ -148,6 +150,7 @@ function RuleForm({
         for (const warning of saved.data.warnings ?? [])
           tellFailed(t("rules.savedWithWarning"), warning, t("common.close"));
       });
+      allowLeaving();
       navigate("/rules");
     },
     networkMode: "always",

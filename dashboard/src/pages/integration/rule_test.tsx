@@ -32,22 +32,42 @@ function sampleOf(event: RuleEvent): string {
   return pretty(event.test_columns).replaceAll("c_emqx", "sensor").replaceAll("u_emqx", "user");
 }
 
+interface Sample {
+  /** The sources of FROM that the sample was last adapted to. */
+  followed: string;
+  event: string;
+  inputs: Record<string, string>;
+}
+
+function following(
+  { event, inputs }: Omit<Sample, "followed">,
+  sources: string[],
+  events: RuleEvent[],
+): Sample {
+  const selected = eventsOf(sources, events).map((one) => one.event);
+  return {
+    followed: sources.join("\0"),
+    event: selected.includes(event) ? event : (selected[0] ?? event),
+    inputs: { ...inputs, [PUBLISH_EVENT]: withMatchingTopic(inputs[PUBLISH_EVENT] ?? "{}", sources) },
+  };
+}
+
 /** The event and the topic follow each change of FROM. Each event keeps its input, so that no edit is lost. */
 function useSample(sql: string, events: RuleEvent[]) {
-  const [event, setEvent] = useState(PUBLISH_EVENT);
-  const [inputs, setInputs] = useState(() =>
-    Object.fromEntries(events.map((one) => [one.event, sampleOf(one)])),
-  );
-  const [followed, setFollowed] = useState("");
   const sources = sourcesOf(sql);
-  if (sources.join("\0") !== followed) {
-    setFollowed(sources.join("\0"));
-    const selected = eventsOf(sources, events).map((one) => one.event);
-    if (selected[0] && !selected.includes(event)) setEvent(selected[0]);
-    setInputs({ ...inputs, [PUBLISH_EVENT]: withMatchingTopic(inputs[PUBLISH_EVENT] ?? "{}", sources) });
-  }
-  const setInput = (text: string) => setInputs({ ...inputs, [event]: text });
-  return { event, setEvent, input: inputs[event] ?? "", setInput };
+  // The first render must already match: the debounced test starts from its value.
+  const [sample, setSample] = useState(() => {
+    const inputs = Object.fromEntries(events.map((one) => [one.event, sampleOf(one)]));
+    return following({ event: PUBLISH_EVENT, inputs }, sources, events);
+  });
+  if (sources.join("\0") !== sample.followed) setSample(following(sample, sources, events));
+  const { event, inputs } = sample;
+  return {
+    event,
+    setEvent: (next: string) => setSample({ ...sample, event: next }),
+    input: inputs[event] ?? "",
+    setInput: (text: string) => setSample({ ...sample, inputs: { ...inputs, [event]: text } }),
+  };
 }
 
 export function RuleTest({ sql, dialect, events }: { sql: string; dialect: number; events: RuleEvent[] }) {

@@ -11,6 +11,7 @@ import { ActButton, Card, ErrorNote, Loading, Note, Page, Refresh, useAct } from
 import { NodeLink } from "../../parts/links";
 import { Inputs, ParamFields, typedParams } from "../../parts/params";
 import { DataTable } from "../../parts/table";
+import { useLeaveGuard } from "../../parts/unsaved";
 import { useViewer } from "../../session";
 import type { Resource, ResourceType, SinkNode } from "../../types";
 import { KEYS, NEW, useFixedList, useStored } from "./common";
@@ -68,6 +69,7 @@ function ResourceForm({ stored, types }: { stored: Resource | undefined; types: 
     description: stored?.description ?? "",
     config: stored?.config ?? presets(typeNamed("web_hook")),
   });
+  const allowLeaving = useLeaveGuard(resource);
   const type = typeNamed(resource.type);
   const send = useMutation({
     mutationFn: async (purpose: "test" | "save") => {
@@ -76,6 +78,7 @@ function ResourceForm({ stored, types }: { stored: Resource | undefined; types: 
       if (purpose === "test")
         return call("POST", "resources", { query: { test: true }, body: { ...body, id: stored?.id } });
       await attempt(() => (stored ? put(path("resources", stored.id), body) : post("resources", body)));
+      allowLeaving();
       navigate("/sinks");
     },
     gcTime: 0,

@@ -119,7 +119,6 @@ export function Sinks() {
         rowKey={(row) => row.id}
         columns={[
           { title: "ID", sort: (row) => row.id, cell: (row) => <SinkName sink={row} /> },
-          ...figures,
           {
             title: t("users.enabled"),
             cell: (row) => {
@@ -127,11 +126,12 @@ export function Sinks() {
               return resource && <EnabledSwitch kind="resources" item={resource} />;
             },
           },
+          ...figures,
           {
             title: t("common.actions"),
             kind: "acts",
             cell: (row) => (
-              <div className="row actions">
+              <div className="row" style={{ justifyContent: "flex-end" }}>
                 <ConfirmButton
                   label={t("sinks.discard")}
                   help={t("sinks.discardHelp", { id: row.id, n: count(row.backlog) })}

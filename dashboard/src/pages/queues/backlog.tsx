@@ -53,7 +53,11 @@ export function BacklogTable({
         rowKey={(_, index) => String(index)}
         columns={[
           { title: t("common.topic"), cell: (row) => <Mono>{row.topic}</Mono> },
-          { title: t("common.payload"), kind: "wrap", cell: (row) => <Mono>{preview(row.payload)}</Mono> },
+          {
+            title: t("common.payload"),
+            kind: "wrap",
+            cell: (row) => <span className="mono">{preview(row.payload)}</span>,
+          },
           { title: t("common.size"), cell: (row) => bytes(row.payload_bytes) },
           { title: t("common.from"), cell: (row) => given(row.from_clientid) },
           { title: t("common.at"), cell: (row) => moment(row.publish_at) },

@@ -4,6 +4,7 @@ import { ChevronDown, ChevronRight } from "lucide-react";
 import { type KeyboardEvent, useState } from "react";
 import { compact, count } from "../../format";
 import { useText } from "../../i18n";
+import { Exact } from "../../parts/basics";
 import { payloadText } from "../../payload";
 import type { TopicNode, TopicTree } from "./model";
 
@@ -41,7 +42,9 @@ function Row({ tree, search, changed, node, index }: Props & { node: TopicNode; 
       }}
     >
       <Chevron size={14} aria-hidden visibility={foldable ? "visible" : "hidden"} />
-      <span className="tree-name">{search ? node.topic : node.name || t("tree.emptyLevel")}</span>
+      <span className="tree-name">
+        <Exact>{search ? node.topic : node.name || t("tree.emptyLevel")}</Exact>
+      </span>
       <span className="tree-value mono">{node.last && payloadText(node.last, t).slice(0, 200)}</span>
       <span className="tree-figure">{node.isBranch && count(node.topics)}</span>
       <span className="tree-figure">{rate > 0 && `${compact(rate)}/s`}</span>

@@ -7,6 +7,7 @@ import { useState } from "react";
 import { count } from "../../format";
 import { useText } from "../../i18n";
 import { Card, ErrorNote, Note, Page } from "../../parts/basics";
+import { Mono } from "../../parts/links";
 import { TapNotes } from "../../parts/tap_notes";
 import { useRetained, useTap } from "../../tap";
 import { Details } from "./details";
@@ -45,7 +46,7 @@ function LiveTree({
       {!!retained.error && <ErrorNote error={retained.error} />}
       {(tree.full || retained.state === "truncated") && <Note tone="warn">{t("tree.full")}</Note>}
       <div className="grid-tree">
-        <Card flush title={<span className="mono">{filter}</span>} hint={total}>
+        <Card flush title={<Mono>{filter}</Mono>} hint={total}>
           <div className="tree-head" aria-hidden>
             <span>{t("tree.columns")}</span>
             <span className="tree-figure">{t("nav.topics")}</span>
