@@ -110,3 +110,8 @@ def on_config(config: Any) -> None:
 
 def on_post_page(output: str, **_: Any) -> str:
     return output.replace("</head>", SPLIT_QUERY + "</head>", 1)
+
+
+def on_post_build(config: Any) -> None:
+    [worker] = Path(config["site_dir"]).glob("assets/javascripts/workers/search*.js")
+    worker.write_text(f"{worker.read_text()}\n{Path(__file__).with_name('rank_results.js').read_text()}")
