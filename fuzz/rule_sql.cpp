@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/seeded_entropy.hpp"
 #include "fuzz.hpp"
 #include "rule/sql/json.hpp"
 #include "rule/sql/statement.hpp"
@@ -40,7 +41,7 @@ void run(Input input) {
   }
   const auto message = mqtt::Message::make({.topic = "t/a", .payload = payload});
   const mqtt::Event event{.client = {.client_id = "c1", .peername = "10.0.0.7:1"}, .message = message.get()};
-  Random random(1);
+  SeededEntropy random(1);
   rule::Evaluator evaluator;
   const auto results = evaluator.run(*statement, event, {.random = &random});
   if (results && !results->empty()) check_result(results->back(), rule::Template::parse(payload, dialect));

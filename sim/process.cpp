@@ -31,6 +31,7 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
                 *this, Logger(&process), process.random_.next()) {}
 
   node::Worker& worker() { return worker_; }
+  Entropy& entropy() override { return process_.entropy(); }
 
   // ---------------------------------------------------------------- broker::Output
 

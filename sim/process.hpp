@@ -10,6 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/seeded_entropy.hpp"
 #include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
 #include "node/worker.hpp"
@@ -119,6 +120,7 @@ class Process final : public LinkEnd,
   void frame(std::uint64_t link, const std::string& bytes) override;
   void down(std::uint64_t link, node::LinkError error) override;
   // --- node::ControlPorts
+  Entropy& entropy() override { return entropy_; }
   void to_worker(node::WorkerIndex worker, node::ToWorker message) override;
   void dial(const std::string& node) override;
   void hang_up(const std::string& node) override;
@@ -177,6 +179,7 @@ class Process final : public LinkEnd,
   Universe& universe_;
   Network& network_;
   Random& random_;
+  SeededEntropy entropy_{random_.next()};
   node::Config config_;
   std::uint64_t incarnation_;
   std::string image_;

@@ -5,11 +5,11 @@
 
 #include <functional>
 #include <memory>
-#include <random>
 #include <utility>
 #include <vector>
 
 #include "mqtt/properties.hpp"
+#include "os/system_entropy.hpp"
 #include "rule/attributes/attribute_expression.hpp"
 
 namespace meshmq::access {
@@ -83,11 +83,11 @@ struct AttributeExpressions {
   rule::Variables environment;
   Logger log;
   std::vector<std::pair<std::string, Computation>> computations{};
-  Random random{std::random_device()()};
 
   topic::Attributes operator()(const node::AuthQuestion& client, std::string_view user_properties) {
     const rule::Value variables = client_variables(client, user_properties);
     topic::Attributes attributes;
+    os::SystemEntropy random;
     for (const auto& [name, compute] : computations) {
       const auto value = compute(variables, {.random = &random, .variables = &environment});
       if (value && !value->empty()) attributes.emplace_back(name, *value);

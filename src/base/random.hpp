@@ -5,7 +5,7 @@
 
 namespace meshmq {
 
-/// splitmix64. Not for secrets: cookies' challenges and the like come from the shell.
+/// splitmix64. One output reveals all others, so secrets come from Entropy.
 class Random {
  public:
   explicit Random(std::uint64_t seed) : state_(seed) {}

@@ -48,7 +48,7 @@ class Throttling;
 /// Nothing here may be called from within a port.
 class Broker {
  public:
-  /// `output` and the ports must outlive the broker. `seed` makes assigned client ids unpredictable.
+  /// `output` and the ports must outlive the broker. `seed` keys the hash tables.
   Broker(const Config& config, WorkerIndex self, Output& output, const NodePorts& node, Logger log,
          std::uint64_t seed);
   ~Broker();

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/seeded_entropy.hpp"
 #include "broker/broker.hpp"
 #include "broker/channel/channel.hpp"
 #include "broker/delivery/subscription_table.hpp"
@@ -77,7 +78,9 @@ class LocalNode final : public Router,
 };
 
 struct Bench {
-  Bench() : broker(Config{}, WorkerIndex(0), output, {node, node, node, node, node, node}, Logger(), 1) {}
+  Bench()
+      : broker(Config{}, WorkerIndex(0), output, {node, node, node, node, node, node, entropy}, Logger(), 1) {
+  }
 
   template <class Packet>
   void send(std::uint32_t conn, const Packet& packet, mqtt::Version version) {
@@ -98,6 +101,7 @@ struct Bench {
   Now now{TimePoint(Duration(1'000'000)), 1'000'000};
   CountingOutput output;
   LocalNode node;
+  SeededEntropy entropy{1};
   Broker broker;
 };
 

@@ -43,8 +43,8 @@ struct Worker::Parts {
         context{self, config, ports, broker, log},
         routing(context, incarnation, routes, hash_mix(seed, 1)),
         integration(context, routing.now(), hash_mix(seed, 2)),
-        broker(broker_config(config), self, output, {routing, retained, access, sessions, wills, exclusive},
-               log, seed) {}
+        broker(broker_config(config), self, output,
+               {routing, retained, access, sessions, wills, exclusive, ports.entropy()}, log, seed) {}
 
   void handle(const ConfigChanged& m, Now) {
     config = *m.config;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/seeded_entropy.hpp"
 #include "cluster/routing/route_table.hpp"
 #include "node/forwarding/forward_links.hpp"
 #include "node/forwarding/hint_batch.hpp"
@@ -37,6 +38,8 @@ class WithoutClients final : public broker::Output {
 
 class RecordingWorkerPorts final : public WorkerPorts {
  public:
+  SeededEntropy seeded{1};
+  Entropy& entropy() override { return seeded; }
   bool to_worker(WorkerIndex, Envelope envelope) override {
     envelopes.push_back(std::move(envelope));
     return false;

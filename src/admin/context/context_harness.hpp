@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "admin/context/context.hpp"
+#include "base/seeded_entropy.hpp"
 #include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
 #include "node/queues/messages.hpp"
@@ -52,6 +53,8 @@ class TestRecords final : public Records {
 
 class ContextTest : public ::testing::Test, public node::ControlPorts, public Host {
  protected:
+  SeededEntropy seeded{1};
+  Entropy& entropy() override { return seeded; }
   ContextTest() {
     config_.name = "meshmq@127.0.0.1";
     config_.workers = 2;

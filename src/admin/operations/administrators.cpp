@@ -45,7 +45,7 @@ Checked<void> store_administrator(Context& context, const std::string& username,
 
 std::string new_login_token(Context& context) {
   std::string token;
-  for (const char byte : context.control.access().salt() + context.control.access().salt())
+  for (const char byte : context.control.access().new_secret())
     token += fmt::format("{:02x}", static_cast<unsigned char>(byte));
   return token;
 }

@@ -24,8 +24,7 @@ Result<node::Application> add_api_key(Context& context, const std::string& id, c
   if (application_of(context, id)) return fail(Errc::already_exists, "already existed");
   node::Application key = changed_api_key({.secret = secret.str()}, change);
   // Two salts: 256 bits that nobody can guess.
-  if (secret.empty())
-    key.secret = sasl::to_base64(context.control.access().salt() + context.control.access().salt());
+  if (secret.empty()) key.secret = sasl::to_base64(context.control.access().new_secret());
   return store_application(context, id, key, now).map([&] { return key; });
 }
 

@@ -106,7 +106,7 @@ void check_statements(Context& context, const std::vector<rule::CompiledAction>&
 std::string new_definition_id(Context& context, std::string_view prefix) {
   const rule::Catalog& catalog = integration_of(context).catalog();
   while (true) {
-    std::string id = fmt::format("{}{:08x}", prefix, hash_bytes(context.control.access().salt()) >> 32);
+    std::string id = fmt::format("{}{:08x}", prefix, context.control.access().entropy().next() >> 32);
     if (!catalog.rules.contains(id) && !catalog.resources.contains(id)) return id;
   }
 }
@@ -148,7 +148,7 @@ Result<rule::Value> test_sql(Context& context, std::string_view sql, rule::Diale
     return fail(Errc::invalid_argument, "the context must be a JSON object");
   const auto statement = rule::Statement::parse(sql, dialect);
   if (!statement) return tl::unexpected<Error>(statement.error());
-  Random random(hash_bytes(context.control.access().salt()));
+  Entropy& random = context.control.access().entropy();
   rule::Evaluator evaluator;
   const rule::Value given = columns.is_object() ? columns.view() : rule::Value::object();
   const auto results = evaluator.test(

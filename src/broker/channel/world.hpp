@@ -56,7 +56,7 @@ struct World {
         dispatcher(subscriptions, delivery, metrics, observation),
         groups(random.next()),
         shared(config, groups, delivery, metrics, observation, journal, node.router, random.next()),
-        last_message_id(random.next()) {}
+        last_message_id(ports.entropy.next()) {}
   World(const World&) = delete;
   World& operator=(const World&) = delete;
 

@@ -1,6 +1,7 @@
 #pragma once
 // The rest of the node as one worker's broker sees it: the router, and a port for each feature.
 
+#include "base/entropy.hpp"
 #include "broker/contract/admission_port.hpp"
 #include "broker/contract/exclusive_port.hpp"
 #include "broker/contract/ports.hpp"
@@ -18,6 +19,7 @@ struct NodePorts {
   SessionPort& sessions;
   WillPort& wills;
   ExclusivePort& exclusive;
+  Entropy& entropy;
 };
 
 }  // namespace meshmq::broker

@@ -195,7 +195,8 @@ Harness::Harness(Config settings, std::uint16_t self, std::uint64_t seed, Logger
     : now{TimePoint(Duration(start_ms)), start_ms},
       config(settings),
       output(*this),
-      broker(settings, WorkerIndex(self), output, router.ports(), log, seed) {}
+      entropy(~seed),
+      broker(settings, WorkerIndex(self), output, router.ports(entropy), log, seed) {}
 
 TestClient& Harness::open(mqtt::Version version) {
   const ConnId conn(static_cast<std::uint32_t>(clients_.size()));

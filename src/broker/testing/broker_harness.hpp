@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "base/seeded_entropy.hpp"
 #include "broker/broker.hpp"
 #include "broker/channel/connect/connecting.hpp"
 #include "broker/channel/publish/publishing.hpp"
@@ -43,7 +44,7 @@ class TestRouter : public Router,
                    public WillPort,
                    public ExclusivePort {
  public:
-  NodePorts ports() { return {*this, *this, *this, *this, *this, *this}; }
+  NodePorts ports(Entropy& entropy) { return {*this, *this, *this, *this, *this, *this, entropy}; }
 
   // --- Router
   RouteResult route(const mqtt::MessagePtr& message, PublishToken token, bool stored) override;
@@ -253,6 +254,7 @@ class Harness {
   Config config;
   TestRouter router;
   TestOutput output;
+  SeededEntropy entropy;
   Broker broker;
   std::set<std::uint32_t> slow;  ///< ConnIds that do not read what is sent
   /// Clients see the texts for people too; few tests are about them.

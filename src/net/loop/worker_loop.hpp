@@ -28,6 +28,7 @@
 #include "net/routes/route_table.hpp"
 #include "node/contract/ports.hpp"
 #include "node/worker.hpp"
+#include "os/system_entropy.hpp"
 
 namespace meshmq::net {
 
@@ -93,6 +94,7 @@ class WorkerLoop final : public WorkerScope,
   void hand_over(broker::WorkerIndex home, MovedConnection connection) override;
 
   // --- node::WorkerPorts
+  Entropy& entropy() override { return entropy_; }
   bool to_worker(broker::WorkerIndex worker, node::Envelope envelope) override;
   void to_control(node::ToControl message) override;
   void dial(cluster::Slot slot, const std::string& node) override;
@@ -155,6 +157,7 @@ class WorkerLoop final : public WorkerScope,
   std::uint64_t ticks_set_ = 0;  ///< only the last one counts
   ConnectionTable connections_;
   LinkTable links_;
+  os::SystemEntropy entropy_;
   std::unique_ptr<node::Worker> worker_;
   std::vector<WorkerLoop*> peers_;
   std::vector<HintedHandoff> outboxes_;  ///< one for each worker of the node

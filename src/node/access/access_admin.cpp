@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/contract/backend_text.hpp"
-#include "sasl/digest.hpp"
+#include "sasl/password_hash.hpp"
 
 namespace meshmq::node {
 
@@ -40,8 +40,7 @@ void AccessAdmin::tick(Now now) {
 }
 
 std::string AccessAdmin::salt() {
-  return sasl::hmac(sasl::Digest::sha256, std::to_string(seed_), std::to_string(++last_salt_))
-      .substr(0, sasl::salt_bytes);
+  return entropy().bytes(sasl::salt_bytes);
 }
 
 void AccessAdmin::handle(const ClientFlapping& m, Now now) {

@@ -13,6 +13,7 @@
 #include "node/access/access_tables.hpp"
 #include "node/access/api_accounts.hpp"
 #include "node/access/auth_chain.hpp"
+#include "node/access/mock_salt_key.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/ports.hpp"
@@ -22,20 +23,18 @@ namespace meshmq::node {
 /// Workers are notified of changes at the end of the turn. Thread rule: one owner.
 class AccessAdmin final : public ControlPart {
  public:
-  /// `seed` is a secret.
   AccessAdmin(const Config& config, SharedTables& shared, SharedWriter& writer, ControlPorts& ports,
-              Alarms& alarms, Logger log, std::uint64_t seed)
+              Alarms& alarms, Logger log)
       : config_(config),
         ports_(ports),
         alarms_(alarms),
         log_(log),
         tables_(shared, writer),
         accounts_(shared, writer),
-        chain_(config, ~seed,
-               [&ports](const AuthChain::Asker& asker, broker::Admission admission) {
-                 ports.to_worker(asker.first, Admitted{asker.second, std::move(admission)});
-               }),
-        seed_(seed) {}
+        mock_salt_key_(shared, writer, ports.entropy()),
+        chain_(config, new_secret(), [&ports](const AuthChain::Asker& asker, broker::Admission admission) {
+          ports.to_worker(asker.first, Admitted{asker.second, std::move(admission)});
+        }) {}
 
   /// Sets the rules of this node's acl_file. See AccessPolicy::file_is_built_in.
   void set_file_acl(broker::AclRulesPtr rules, bool built_in = false);
@@ -51,6 +50,10 @@ class AccessAdmin final : public ControlPart {
   const Config& config() const { return config_; }
   /// Returns a unique, unpredictable salt for one password.
   std::string salt();
+  /// Returns 256 random bits, for a token or key.
+  std::string new_secret() { return entropy().bytes(32); }
+  Entropy& entropy() { return ports_.entropy(); }
+  MockSaltKey& mock_salt_key() { return mock_salt_key_; }
   /// Bans a flapping client.
   void handle(const ClientFlapping& m, Now now);
   void tick(Now now) override;
@@ -66,11 +69,10 @@ class AccessAdmin final : public ControlPart {
   const Logger log_;
   AccessTables tables_;
   ApiAccounts accounts_;
+  MockSaltKey mock_salt_key_;
   AuthChain chain_;
   broker::AccessPolicy policy_;
   bool policy_changed_ = false;
-  const std::uint64_t seed_;
-  std::uint64_t last_salt_ = 0;
 };
 
 }  // namespace meshmq::node

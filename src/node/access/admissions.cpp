@@ -30,8 +30,12 @@ Admission busy() {
 
 }  // namespace
 
-Admissions::Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports, std::uint64_t seed)
-    : config_(config), tables_(access.tables()), chain_(access.chain()), ports_(ports), seed_(seed) {
+Admissions::Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports)
+    : config_(config),
+      tables_(access.tables()),
+      chain_(access.chain()),
+      ports_(ports),
+      mock_salt_key_(access.mock_salt_key()) {
   chain_.add_built_in(configured_users_);
   chain_.add_built_in(stored_users_);
   chain_.add_built_in(scram_names_);
@@ -79,7 +83,7 @@ Admission Admissions::begin_exchange(const Asker& asker, AdmissionRequest& reque
                     now.mono + config_.auth_timeout};
   if (const auto begun = exchange.scram.begin(first); !begun)
     return refusal(ReasonCode::not_authorized, begun.error().message);
-  std::string challenge = exchange.scram.challenge(verifier_for(exchange));
+  std::string challenge = exchange.scram.challenge(verifier_for(exchange, now));
   // Stalled exchanges block neither password logins nor exchanges that make progress.
   exchange_slots_.set_places(config_.auth_pending_max);
   exchange_slots_.leave(asker);
@@ -92,11 +96,11 @@ Admission Admissions::begin_exchange(const Asker& asker, AdmissionRequest& reque
   return {.reason = ReasonCode::continue_authentication, .data = std::move(challenge)};
 }
 
-sasl::ScramVerifier Admissions::verifier_for(const Exchange& exchange) const {
+sasl::ScramVerifier Admissions::verifier_for(const Exchange& exchange, Now now) {
   const std::string& username = exchange.scram.username();
   if (auto user = tables_.scram_user(exchange.digest, username)) return std::move(user->verifier);
   // All nodes give the same response for this unknown user.
-  return sasl::make_mock_verifier(exchange.digest, username, std::to_string(config_.client_key_seed),
+  return sasl::make_mock_verifier(exchange.digest, username, mock_salt_key_.get(now),
                                   config_.scram_iterations);
 }
 
@@ -136,9 +140,7 @@ Admission Admissions::finish_exchange(const Exchange& exchange, std::string_view
 
 /// base64 has no comma.
 std::string Admissions::nonce() {
-  const std::string key = fmt::format("{} {}", seed_, config_.client_key_seed);
-  return sasl::to_base64(
-      sasl::hmac(sasl::Digest::sha256, key, std::to_string(++last_nonce_)).substr(0, nonce_bytes));
+  return sasl::to_base64(ports_.entropy().bytes(nonce_bytes));
 }
 
 // ---------------------------------------------------------------- completion

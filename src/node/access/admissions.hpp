@@ -27,8 +27,7 @@ namespace meshmq::node {
 /// Thread rule: one owner.
 class Admissions final : public ControlPart {
  public:
-  /// `seed` is a secret of this process, and Config::client_key_seed one of the cluster.
-  Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports, std::uint64_t seed);
+  Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports);
 
   void handle(AdmitRequest& m, Now now);
   void handle(AdmitMore& m, Now now);
@@ -49,7 +48,7 @@ class Admissions final : public ControlPart {
   std::optional<broker::Admission> banned(const broker::AdmissionRequest& request, Now now) const;
   broker::Admission begin_exchange(const Asker& asker, broker::AdmissionRequest& request, Now now);
   broker::Admission finish_exchange(const Exchange& exchange, std::string_view message, Now now) const;
-  sasl::ScramVerifier verifier_for(const Exchange& exchange) const;
+  sasl::ScramVerifier verifier_for(const Exchange& exchange, Now now);
   std::string nonce();
   void answer(const Asker& asker, broker::Admission admission) {
     ports_.to_worker(asker.first, Admitted{asker.second, std::move(admission)});
@@ -59,13 +58,12 @@ class Admissions final : public ControlPart {
   const AccessTables& tables_;
   AuthChain& chain_;
   ControlPorts& ports_;
-  const std::uint64_t seed_;
+  MockSaltKey& mock_salt_key_;
   ConfiguredUsers configured_users_{config_, tables_};
   StoredUsers stored_users_{config_, tables_, ports_, chain_};
   ScramNames scram_names_{tables_};
   std::map<Asker, Exchange> exchanges_;
   FairSlots<Asker> exchange_slots_{config_.auth_pending_max};
-  std::uint64_t last_nonce_ = 0;
 };
 
 }  // namespace meshmq::node

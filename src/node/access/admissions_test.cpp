@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/seeded_entropy.hpp"
 #include "broker/acl/client_acl.hpp"
 #include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
@@ -27,6 +28,8 @@ class AdmissionsTest : public ::testing::Test {
  protected:
   class Ports final : public ControlPorts {
    public:
+    SeededEntropy seeded{1};
+    Entropy& entropy() override { return seeded; }
     void to_worker(WorkerIndex, ToWorker message) override {
       if (auto* admitted = get_if<Admitted>(&message)) answers.push_back(std::move(*admitted));
       if (auto* access = get_if<AccessChanged>(&message)) policy = access->policy;

@@ -7,8 +7,8 @@
 
 namespace meshmq::node {
 
-AuthChain::AuthChain(const Config& config, std::uint64_t seed, Decided decided)
-    : context_{config, std::to_string(seed)}, decided_(std::move(decided)) {
+AuthChain::AuthChain(const Config& config, std::string secret, Decided decided)
+    : context_{config, std::move(secret)}, decided_(std::move(decided)) {
   members_.push_back({.name = std::string(built_in_member)});
 }
 

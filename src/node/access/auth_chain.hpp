@@ -26,8 +26,8 @@ class AuthChain {
   using Decided = std::function<void(const Asker&, broker::Admission)>;
   using Tried = std::function<void(const AuthOutcome&, Duration took)>;
 
-  /// `seed` is a secret.
-  AuthChain(const Config& config, std::uint64_t seed, Decided decided);
+  /// `secret` keys the hashes under which results are cached.
+  AuthChain(const Config& config, std::string secret, Decided decided);
 
   /// `source` becomes the last part of the built-in member, and must outlive the last event.
   void add_built_in(AuthSource& source) { members_.front().sources.push_back(&source); }

@@ -60,7 +60,7 @@ class AuthChainTest : public ::testing::Test {
   Token token = 0;
   Codes codes;
   broker::Admission last;
-  AuthChain chain{config, 7, [this](const auto& asker, const auto& said) { record(asker.second, said); }};
+  AuthChain chain{config, "7", [this](const auto& asker, const auto& said) { record(asker.second, said); }};
 };
 
 TEST_F(AuthChainTest, TheFirstBackendOfTheOrderThatKnowsDecides) {

@@ -1,4 +1,5 @@
 #include "node/calls/peer_calls.hpp"
+#include "base/seeded_entropy.hpp"
 
 #include <gtest/gtest.h>
 
@@ -16,6 +17,8 @@ class PeerCallsTest : public ::testing::Test {
  protected:
   class Ports final : public ControlPorts {
    public:
+    SeededEntropy seeded{1};
+    Entropy& entropy() override { return seeded; }
     void to_worker(WorkerIndex, ToWorker) override {}
     void dial(const std::string&) override {}
     void hang_up(const std::string&) override {}

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/entropy.hpp"
 #include "base/gathered.hpp"
 #include "base/result.hpp"
 #include "base/strong_id.hpp"
@@ -30,6 +31,7 @@ using cluster::OperationId;
 class WorkerPorts {
  public:
   virtual ~WorkerPorts() = default;
+  virtual Entropy& entropy() = 0;
   /// One copy for another worker of this node. Returns true if that mailbox is above its high watermark; the
   /// shell calls Worker::uncongested() when it has room again.
   virtual bool to_worker(WorkerIndex worker, Envelope envelope) = 0;
@@ -56,6 +58,7 @@ struct PeerCall {
 /// The outputs of the control core. Never calls back from within a call.
 class ControlPorts : public StorePort {
  public:
+  virtual Entropy& entropy() = 0;
   virtual void to_worker(WorkerIndex worker, ToWorker message) = 0;
   /// The disk of durable sessions, which answers with JournalStored; nullptr: there is none.
   virtual JournalPort* journal_disk() { return nullptr; }

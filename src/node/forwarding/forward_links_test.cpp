@@ -1,4 +1,5 @@
 #include "node/forwarding/forward_links.hpp"
+#include "base/seeded_entropy.hpp"
 
 #include <gtest/gtest.h>
 
@@ -15,6 +16,8 @@ class ForwardLinksTest : public ::testing::Test {
  protected:
   class Ports final : public WorkerPorts {
    public:
+    SeededEntropy seeded{1};
+    Entropy& entropy() override { return seeded; }
     bool to_worker(WorkerIndex, Envelope) override { return false; }
     void to_control(ToControl) override {}
     void dial(Slot, const std::string&) override { ++dials; }

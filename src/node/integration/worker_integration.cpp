@@ -16,7 +16,9 @@ namespace meshmq::node {
 
 struct WorkerIntegration::Parts {
   Parts(const WorkerContext& context, const Now& now, std::uint64_t seed)
-      : worker(context), rules(context.config, now, context.log, seed), lanes(context, rules) {}
+      : worker(context),
+        rules(context.config, now, context.log, seed, context.ports.entropy()),
+        lanes(context, rules) {}
 
   void handle(const RulesChanged& m, Now) {
     rules.change(m);

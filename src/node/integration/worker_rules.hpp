@@ -37,8 +37,8 @@ class WorkerRules final : public broker::RulePort {
   static constexpr std::size_t output_bytes_max = 64 * 1024 * 1024;
 
   /// `now` is kept current by the owner.
-  WorkerRules(const Config& config, const Now& now, Logger log, std::uint64_t seed)
-      : config_(config), now_(now), log_(log), random_(seed), by_topic_(random_.next()) {}
+  WorkerRules(const Config& config, const Now& now, Logger log, std::uint64_t seed, Entropy& entropy)
+      : config_(config), now_(now), log_(log), entropy_(entropy), random_(seed), by_topic_(random_.next()) {}
 
   void change(const RulesChanged& changes);
   mqtt::EventMask wanted_events() const;
@@ -114,6 +114,7 @@ class WorkerRules final : public broker::RulePort {
   const Config& config_;
   const Now& now_;
   const Logger log_;
+  Entropy& entropy_;
   Random random_;
   rule::Evaluator evaluator_;
   rule::SparkplugBirths births_;

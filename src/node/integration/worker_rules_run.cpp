@@ -127,7 +127,7 @@ bool WorkerRules::run_rule(Active& active, const Step& step) {
     // A prediction must not change the node's store; the evaluator's own takes its writes.
     rule::KvStore* const store = predicting_ ? nullptr : config_.rules.store.get();
     results = evaluator_.run(*compiled.statement, *step.event,
-                             {config_.name, compiled.id, now_, &random_, store, &config_.rules.variables,
+                             {config_.name, compiled.id, now_, &entropy_, store, &config_.rules.variables,
                               &births_, compiled.read_columns ? &*compiled.read_columns : nullptr});
   }
   RuleCounters& counted = counts(active);

@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/seeded_entropy.hpp"
 #include "cluster/contract/wire.hpp"
 #include "cluster/routing/route_table.hpp"
 #include "node/control_parts.hpp"
@@ -35,6 +36,8 @@ class ReplicationTest : public ::testing::Test {
     std::map<std::pair<StoreArea, std::string>, std::string> rows;
   };
   struct Outside final : ControlPorts {
+    SeededEntropy seeded{1};
+    Entropy& entropy() override { return seeded; }
     void to_worker(WorkerIndex, ToWorker) override {}
     JournalPort* journal_disk() override { return &disk; }
     void dial(const std::string&) override {}

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/seeded_entropy.hpp"
 #include "cluster/contract/wire.hpp"
 #include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
@@ -21,6 +22,8 @@ class ControlTest : public ::testing::Test {
  protected:
   class Ports final : public ControlPorts {
    public:
+    SeededEntropy seeded{1};
+    Entropy& entropy() override { return seeded; }
     void to_worker(WorkerIndex worker, ToWorker message) override {
       workers[worker.value].push_back(std::move(message));
     }

@@ -1,4 +1,5 @@
 #include "rule/attributes/attribute_expression.hpp"
+#include "base/seeded_entropy.hpp"
 
 #include <gtest/gtest.h>
 
@@ -13,7 +14,7 @@ std::string attribute_from(std::string_view text) {
   const Value client = Value::object(
       {{"clientid", "ab-1"}, {"username", ""}, {"user_property", Value::object({{"x-site", "north"}})}});
   const Variables variables{{"EMQXVAR_REGION", "eu"}};
-  Random random(1);
+  SeededEntropy random(1);
   const auto value = AttributeExpression::parse(text).and_then([&](const AttributeExpression& expression) {
     return expression.evaluate(client, {.random = &random, .variables = &variables});
   });

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/random.hpp"
+#include "base/entropy.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "mqtt/event.hpp"
@@ -81,8 +81,8 @@ struct Environment {
   std::string_view node{};
   std::string_view rule_id{};
   Now now{};
-  Random* random = nullptr;  ///< nullptr: the functions that need it fail
-  KvStore* store = nullptr;  ///< nullptr: the evaluator's own
+  Entropy* random = nullptr;  ///< nullptr: the functions that need it fail
+  KvStore* store = nullptr;   ///< nullptr: the evaluator's own
   /// For getenv('X'), which reads `EMQXVAR_X`. The keys include that prefix.
   const Variables* variables = nullptr;
   const SparkplugBirths* births = nullptr;  ///< nullptr: aliases are not resolved

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/seeded_entropy.hpp"
 #include "rule/sql/json.hpp"
 #include "rule/sql/statement.hpp"
 
@@ -50,7 +51,7 @@ struct SqlRunner {
   std::string properties{};
   mqtt::Event event{
       .client = {.client_id = "c1", .username = "u1", .peername = "10.0.0.7:5000", .listener_port = 1883}};
-  Random random{1};
+  SeededEntropy random{1};
   Environment environment{
       .node = "n1", .rule_id = "r1", .now = {.mono = {}, .wall = 1'700'000'000'123}, .random = &random};
   Evaluator evaluator{};

@@ -16,6 +16,7 @@
 #include "net/io/step_meter.hpp"
 #include "net/loop/worker_thread.hpp"
 #include "node/control.hpp"
+#include "os/system_entropy.hpp"
 #include "server/wiring/work_pool.hpp"
 
 namespace meshmq::server {
@@ -68,6 +69,7 @@ class ControlShell final : public node::ControlPorts {
   void run_loop(net::StepMeter& steps);
 
   // --- node::ControlPorts
+  Entropy& entropy() override { return entropy_; }
   void to_worker(node::WorkerIndex worker, node::ToWorker message) override;
   void dial(const std::string& node) override { mesh_->dial(node); }
   void hang_up(const std::string& node) override { mesh_->hang_up(node); }
@@ -130,6 +132,7 @@ class ControlShell final : public node::ControlPorts {
   bool turn_due_ = false;
   bool ending_turn_ = false;
   bool settings_due_ = false;
+  os::SystemEntropy entropy_;
 };
 
 }  // namespace meshmq::server

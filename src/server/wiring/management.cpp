@@ -129,8 +129,7 @@ Result<void> Management::read_secret(const std::function<void(const std::string&
   auto known = read_secret_of(path);
   if (!known) return tl::unexpected<Error>(std::move(known.error()));
   admin::Context& context = api_->context();
-  made_secret_ =
-      *known ? **known : sasl::to_base64(context.control.access().salt() + context.control.access().salt());
+  made_secret_ = *known ? **known : sasl::to_base64(context.control.access().new_secret());
   if (!*known) {
     if (auto kept = replace_file(path, made_secret_ + "\n", 0600); !kept) return kept;
     say(fmt::format("Generated a secret for the management API: user {}, password {} (saved in {})",

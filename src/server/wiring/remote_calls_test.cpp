@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "admin/context/context_harness.hpp"
+#include "base/seeded_entropy.hpp"
 #include "cluster/routing/route_table.hpp"
 
 namespace meshmq::server {
@@ -16,6 +17,8 @@ using erldist::Term;
 
 class RemoteCallsTest : public ::testing::Test, public node::ControlPorts, public admin::Host {
  protected:
+  SeededEntropy seeded{1};
+  Entropy& entropy() override { return seeded; }
   RemoteCallsTest() {
     config_.name = "a@h";
     control_.emplace(config_, "", 1, routes_, *this, Logger(), 5, now_);

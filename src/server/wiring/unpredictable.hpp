@@ -1,20 +1,15 @@
 #pragma once
 // Seeds and identifiers from the kernel's randomness.
 
-#include <sys/random.h>
-
 #include <cstdint>
 
-#include "base/assert.hpp"
 #include "net/io/clock.hpp"
+#include "os/system_entropy.hpp"
 
 namespace meshmq::server {
 
 inline std::uint64_t unpredictable() {
-  std::uint64_t value = 0;
-  const ssize_t got = getrandom(&value, sizeof value, 0);
-  MESHMQ_ASSERT(got == static_cast<ssize_t>(sizeof value), "the kernel has no randomness");
-  return value;
+  return os::SystemEntropy().next();
 }
 
 /// Grows with every start, and differs even if the clock stands still.

@@ -379,16 +379,10 @@ WorkerIndex Connecting::home_of(std::string_view client_id) const {
 }
 
 std::string Connecting::assign_client_id() {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string id;
   do {
-    id = "meshmq-";
-    // The generator's raw output would let a client predict the next ids.
-    const std::uint64_t halves[] = {hash_mix(world_.random.next(), id_key_),
-                                    hash_mix(id_key_, world_.random.next())};
-    for (const std::uint64_t half : halves) {
-      for (int shift = 60; shift >= 0; shift -= 4) id.push_back(digits[half >> shift & 0xF]);
-    }
+    const std::uint64_t high = world_.node.entropy.next();
+    id = fmt::format("meshmq-{:016x}{:016x}", high, world_.node.entropy.next());
   } while (home_of(id) != world_.self || world_.sessions.find(id) != nullptr);
   return id;
 }

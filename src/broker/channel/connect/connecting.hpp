@@ -31,8 +31,7 @@ class Connecting {
         closing_(closing),
         authenticating_(authenticating),
         presence_(presence),
-        timekeeping_(timekeeping),
-        id_key_(world.random.next()) {}
+        timekeeping_(timekeeping) {}
 
   /// `bytes` is the packet as received. Leaves the channel connected, closed, moved or waiting.
   void handle(Channel& channel, const mqtt::Connect& packet, std::string_view bytes, Now now);
@@ -112,7 +111,6 @@ class Connecting {
   Authenticating& authenticating_;
   Presence& presence_;
   Timekeeping& timekeeping_;
-  std::uint64_t id_key_;
   const mqtt::Connect* handled_ = nullptr;  ///< the CONNECT being handled, if it could be decoded
   std::string_view handled_id_;             ///< its client id
   /// The channel of a token; nullptr if it is gone.
