@@ -42,6 +42,9 @@ Cluster::Cluster(const Settings& settings, std::string_view image, RouteWriter& 
   for (const auto& [name, record] : world_.membership.records()) world_.clock.observe(record.stamp);
   if (image.empty()) world_.save();
   links_.dial_members(now);
+  for (const auto& [name, bits] : world_.membership.features()) {
+    if (world_.membership.is_member(name)) world_.peer(name).features = bits & wire::features;
+  }
 }
 
 Cluster::~Cluster() = default;

@@ -149,7 +149,7 @@ class Cluster {
     const Peer* peer = world_.find(node);
     return peer != nullptr && peer->said_goodbye;
   }
-  /// `feature` is one of the bits of wire::features.
+  /// `feature` is one of the bits of wire::features. A member that is down has those that it last announced.
   bool has_feature(const std::string& node, std::uint64_t feature) const {
     const Peer* peer = world_.find(node);
     return peer != nullptr && (peer->features & feature) != 0;

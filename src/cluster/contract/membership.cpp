@@ -137,12 +137,18 @@ void Membership::stand_alone(ClusterId fresh, Stamp when, bool sent_away) {
   }
   id_ = fresh;
   records_.clear();
+  features_.clear();
   records_[self_] = {.status = MemberStatus::member};
 }
 
 const Membership::LeftCluster* Membership::left(ClusterId id) const {
   const auto it = left_.find(id);
   return it == left_.end() ? nullptr : &it->second;
+}
+
+bool Membership::set_features(const std::string& node, std::uint64_t bits) {
+  std::erase_if(features_, [this](const auto& one) { return !is_member(one.first); });
+  return std::exchange(features_[node], bits) != bits;
 }
 
 std::string Membership::image() const {
@@ -161,6 +167,10 @@ std::string Membership::image() const {
   w.u8(was_removed_ ? 2 : stays_out_ ? 1 : 0);
   w.u16(static_cast<std::uint16_t>(removed_from_.size()));
   for (const ClusterId id : removed_from_) w.u64(id.value);
+  for (const auto& [node, bits] : features_) {
+    w.bytes16(node);
+    w.u64(bits);
+  }
   w.u64(hash_bytes(out));
   return out;
 }
@@ -191,7 +201,11 @@ Result<Membership> Membership::restore(std::string_view image, const std::string
   result.was_removed_ = out == 2;
   const std::size_t removed = r.u16();
   for (std::size_t i = 0; i < removed && r.ok(); ++i) result.removed_from_.insert(ClusterId(r.u64()));
-  if (!r.ok() || !r.at_end()) return fail(Errc::malformed, "the membership file is truncated");
+  while (r.ok() && !r.at_end()) {
+    const std::string node(r.bytes16());
+    result.features_[node] = r.u64();
+  }
+  if (!r.ok()) return fail(Errc::malformed, "the membership file is truncated");
   return result;
 }
 

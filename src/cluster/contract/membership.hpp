@@ -38,6 +38,8 @@ struct MemberRecord {
   friend bool operator==(const MemberRecord&, const MemberRecord&) = default;
 };
 using MemberRecords = std::map<std::string, MemberRecord>;
+/// The feature bits that nodes last announced.
+using MemberFeatures = std::map<std::string, std::uint64_t>;
 /// Decides between two records of one node: the later term wins; within a term a removal, which only a join
 /// undoes; otherwise the later stamp.
 bool supersedes(const MemberRecord& a, const MemberRecord& b);
@@ -106,7 +108,13 @@ class Membership {
   bool was_removed() const { return was_removed_; }
   void set_was_removed() { stays_out_ = was_removed_ = true; }
 
-  /// The persistent form. Restoring fails if it is damaged or belongs to another node name.
+  const MemberFeatures& features() const { return features_; }
+  /// Returns true if that is news.
+  bool set_features(const std::string& node, std::uint64_t bits);
+  void forget_features() { features_.clear(); }
+
+  /// The persistent form. Restoring fails if it is damaged or belongs to another node name. Versions before
+  /// 0.4 can restore it only without features.
   std::string image() const;
   static Result<Membership> restore(std::string_view image, const std::string& self);
 
@@ -118,6 +126,7 @@ class Membership {
   std::string self_;
   ClusterId id_;
   MemberRecords records_;
+  MemberFeatures features_;
   std::map<ClusterId, LeftCluster> left_;
   std::set<ClusterId> removed_from_;  ///< among those in left_
   bool stays_out_ = false;

@@ -114,6 +114,7 @@ bool Links::establish(const std::string& node, Peer& p, Now now) {
   p.away_since.reset();
   p.trouble.reset();
   p.sees.clear();
+  if (world_.membership.set_features(node, p.features)) world_.save();
   world_.log.info("Node {} up", node);
   // The peer may have connected before the two were in one cluster, and be waiting for our view.
   world_.send(node, world_.view());

@@ -6,9 +6,39 @@
 
 namespace meshmq::server {
 
+namespace {
+
+/// Empty if the image is not that of `node`.
+std::string image_without_features(const std::string& image, const std::string& node) {
+  auto membership = cluster::Membership::restore(image, node);
+  if (!membership) return {};
+  membership->forget_features();
+  return membership->image();
+}
+
+}  // namespace
+
+/// If the two files disagree, an earlier version has run since, and the members may have been downgraded too.
+Result<std::string> MembershipFile::load(const std::string& node) const {
+  auto image = data_.read(name_for(node));
+  if (!image || image->empty()) return image;
+  const std::string whole = data_.read(features_file).value_or("");
+  return image_without_features(whole, node) == *image ? whole : *image;
+}
+
+Result<void> MembershipFile::save(const std::string& image) const {
+  const std::string plain = image_without_features(image, node_);
+  if (data_.read(name_for(node_)).value_or("") != plain) {
+    if (auto saved = data_.replace(name_for(node_), plain, 0640); !saved) return saved;
+  }
+  if (plain != image) return data_.replace(features_file, image, 0640);
+  data_.remove(features_file);
+  return {};
+}
+
 Result<std::string> MembershipFile::read(const std::string& former) const {
   if (!former.empty()) return adopt(former);
-  auto image = data_.read(name_for(node_));
+  auto image = load(node_);
   if (!image || image->empty() || cluster::Membership::restore(*image, node_)) return image;
   // The core reports the damage and starts afresh; a copy is saved for inspection.
   if (auto kept = data_.replace(name_for(node_) + ".damaged", *image, 0640); !kept)
@@ -18,12 +48,11 @@ Result<std::string> MembershipFile::read(const std::string& former) const {
 
 /// Durable before the data change their owner.
 Result<std::string> MembershipFile::adopt(const std::string& former) const {
-  auto image = data_.read(name_for(former));
+  auto image = load(former);
   if (!image) return image;
   std::string renamed = renamed_membership(*image, former, node_, net::read_clock().wall);
   if (renamed.empty()) return renamed;
-  if (auto saved = data_.replace(name_for(node_), renamed, 0640); !saved)
-    return tl::unexpected<Error>(saved.error());
+  if (auto saved = save(renamed); !saved) return tl::unexpected<Error>(saved.error());
   return renamed;
 }
 
@@ -44,7 +73,7 @@ Result<std::string> MembershipFile::detach_from(const std::string& former, std::
 }
 
 void MembershipFile::replace(const std::string& image) const {
-  if (const auto saved = data_.replace(name_for(node_), image, 0640); !saved)
+  if (const auto saved = save(image); !saved)
     log_.critical("Cannot save the cluster membership: {}", saved.error().message);
 }
 

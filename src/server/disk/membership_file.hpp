@@ -34,9 +34,13 @@ class MembershipFile {
 
  private:
   static constexpr const char* copy_note = "copy-of";
+  /// Versions before 0.4 refuse an image with features, so the whole image has a file of its own.
+  static constexpr const char* features_file = "member-features";
 
   static std::string name_for(const std::string& node) { return "membership." + node; }
   Result<std::string> adopt(const std::string& former) const;
+  Result<std::string> load(const std::string& node) const;
+  Result<void> save(const std::string& image) const;
 
   const DataDir& data_;
   const std::string node_;
