@@ -3,6 +3,10 @@
 
 export const zhSettings: Record<string, string> = {
   "Do not run rules for messages under $SYS": "不对 $SYS 下的消息执行规则",
+  "Comma-separated, percent-encoded IDs of bridge resources that send only what rules give them, whatever their `forwards`":
+    "忽略 `forwards`、只发送规则所交消息的桥接资源 ID，以逗号分隔，使用百分号编码",
+  "Apply mqtt.strict_mode and mqtt.max_topic_levels also to messages of the API, rules and bridges":
+    "对来自 API、规则和桥接的消息同样应用 mqtt.strict_mode 和 mqtt.max_topic_levels",
   "Also publish this event as JSON to $events/<event>: off, on, or on with a QoS such as `on, qos1`":
     "同时将此事件以 JSON 发布到 $events/<event>：off、on，或带 QoS 的 on，例如 `on, qos1`",
   "host:port of the remote broker; several are separated by commas":
@@ -543,6 +547,14 @@ export const zhSettings: Record<string, string> = {
     "每次启动时写入其中 API 密钥的文件，每行一个 `id:secret` 或 `id:secret:role`",
   "Expression that computes this client attribute before authentication, such as `nth(1, tokens(clientid, '-'))`":
     "在认证之前计算该客户端属性的表达式，例如 `nth(1, tokens(clientid, '-'))`",
+  "Language of the client attribute expressions that are valid in both: EMQX's Variform, or rule SQL":
+    "客户端属性表达式在两种语言中都有效时采用的语言：EMQX 的 Variform 或规则 SQL",
+  "An empty client attribute is a value in ACL rules and backend queries; if off, it counts as missing":
+    "在 ACL 规则和后端查询中将空的客户端属性视为有效值；关闭时视为缺失",
+  "Action on EMQX 5's multi_tenancy settings that restrict access: refuse to start, or warn":
+    "遇到限制访问的 EMQX 5 multi_tenancy 设置时的处理方式：拒绝启动或发出警告",
+  "With an EMQX 5 configuration, a certificate in etc/certs opens ports 8883 and 8084 even if MeshMQ's keys name the listeners on 1883 and 8083, as in the image":
+    "使用 EMQX 5 配置时，即使 MeshMQ 的配置项已指定 1883 和 8083 上的监听器（如镜像中），etc/certs 中的证书也会打开 8883 和 8084 端口",
   "Evaluate rules that came with the login first, and acl_file where acl_order lists `file`":
     "先匹配登录时返回的规则，并在 acl_order 中 `file` 所在的位置匹配 acl_file",
   "Apply the ACL to the will of a superuser": "对超级用户的遗嘱消息也应用 ACL",

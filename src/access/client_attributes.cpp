@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -70,12 +71,14 @@ Computation compile_sql_attribute(const std::string& text) {
   };
 }
 
-Result<Computation> compile_attribute(const std::string& name, const std::string& text) {
+Result<Computation> compile_attribute(const std::string& name, const std::string& text, bool prefer_sql) {
   if (!topic::is_attribute_name(name))
     return fail(Errc::invalid_argument, "a name consists of letters, digits, _ and -");
+  Computation sql = compile_sql_attribute(text);
+  if (sql && prefer_sql) return sql;
   const auto expression = rule::AttributeExpression::parse(text);
   if (expression) return Computation(std::bind_front(&rule::AttributeExpression::evaluate, *expression));
-  if (Computation sql = compile_sql_attribute(text)) return sql;
+  if (sql) return sql;
   return tl::unexpected(expression.error());
 }
 
@@ -102,17 +105,44 @@ struct AttributeExpressions {
 }  // namespace
 
 Result<node::InitialAttributes> make_initial_attributes(const std::map<std::string, std::string>& expressions,
-                                                        rule::Variables environment, Logger log) {
+                                                        rule::Variables environment, Logger log,
+                                                        bool prefer_sql) {
   if (expressions.empty()) return node::InitialAttributes();
   AttributeExpressions compiled{std::move(environment), log};
   for (const auto& [name, text] : expressions) {
-    auto computation = compile_attribute(name, text);
+    auto computation = compile_attribute(name, text, prefer_sql);
     if (!computation)
       return fail(Errc::invalid_argument,
                   fmt::format("client_attrs.{}: {}", name, computation.error().message));
     compiled.computations.emplace_back(name, *std::move(computation));
   }
   return node::InitialAttributes(std::move(compiled));
+}
+
+bool is_sql_attribute(const std::string& expression) {
+  static const RE2 newer_variable(R"((^|[(,])\s*(password|sockport|protocol|user_property)\b)");
+  return compile_sql_attribute(expression) && !RE2::PartialMatch(expression, newer_variable);
+}
+
+bool attribute_languages_differ(const std::string& expression) {
+  const auto variform = rule::AttributeExpression::parse(expression);
+  const Computation sql = compile_sql_attribute(expression);
+  if (!variform || !sql) return false;
+  // A column in SQL, but a constant in Variform.
+  static const RE2 quoted_variable(R"re("(clientid|username|peerhost|zone|cn|dn|cert_\w+)")re");
+  if (RE2::PartialMatch(expression, quoted_variable)) return true;
+  const std::string name = "Ab-1_c.d:e/f@g";
+  const node::AuthQuestion samples[] = {{.client_id = name},
+                                        {.client_id = name, .username = name},
+                                        {.client_id = name, .username = name, .cn = name, .dn = name}};
+  return std::ranges::any_of(samples, [&](const node::AuthQuestion& client) {
+    const rule::Value variables = client_variables(client, {});
+    const rule::Variables none;
+    Random one(1);
+    Random same(1);
+    return variform->evaluate(variables, {.random = &one, .variables = &none}).value_or("") !=
+           sql(variables, {.random = &same, .variables = &none}).value_or("");
+  });
 }
 
 }  // namespace meshmq::access

@@ -14,6 +14,12 @@ namespace meshmq::access {
 /// Empty if there are no expressions. One that fails for a client, or gives empty text, sets nothing.
 /// Thread rule of the result: one owner.
 Result<node::InitialAttributes> make_initial_attributes(const std::map<std::string, std::string>& expressions,
-                                                        rule::Variables environment = {}, Logger log = {});
+                                                        rule::Variables environment = {}, Logger log = {},
+                                                        bool prefer_sql = false);
+
+/// Whether the expression is valid SQL, the only language of version 0.2.
+bool is_sql_attribute(const std::string& expression);
+/// Whether the expression is valid in both languages, and their results are known to differ for some client.
+bool attribute_languages_differ(const std::string& expression);
 
 }  // namespace meshmq::access

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <sstream>
 
 #include <fstream>
 #include "base/read_all.hpp"
@@ -51,8 +52,8 @@ void add(Merged& merged, const Source& source) {
   }
 }
 
-/// Listeners in MeshMQ's keys replace EMQX's default ones, unless they only restate them.
-bool names_own_listener(const Layers& layers) {
+/// The listeners that are written with MeshMQ's keys.
+Values own_listeners(const Layers& layers) {
   std::set<std::string_view> translated;
   for (const Setting& setting : layers.emqx5.settings) translated.insert(setting.origin);
   Values own;
@@ -62,17 +63,59 @@ bool names_own_listener(const Layers& layers) {
         own[setting.key] = setting.value;
     }
   }
-  return !own.empty() && own != emqx5::default_plaintext_listeners();
+  return own;
 }
 
-void add_emqx5_defaults(Merged& merged, const Layers& layers) {
-  const bool has_own_listeners = names_own_listener(layers);
+/// Own listeners replace EMQX's default ones. If they only restate the plaintext ones, `implies_tls` decides.
+void add_emqx5_defaults(Merged& merged, const Layers& layers, bool implies_tls) {
+  const Values own = own_listeners(layers);
+  const bool keeps_all = implies_tls && own == emqx5::default_plaintext_listeners();
   for (const Setting& setting : layers.emqx5.defaults) {
-    if (has_own_listeners && names_listener(setting.key) && !setting.keeps_default_listener) continue;
+    if (!own.empty() && names_listener(setting.key) && !setting.keeps_default_listener) {
+      if (!keeps_all) continue;
+      if (!own.contains(setting.key)) merged.implied_listeners.push_back(setting.key);
+    }
     merged.settings[setting.key] = setting;
   }
   merged.listener_named = true;
   merged.dashboard_named = merged.settings.contains("dashboard.listener.http");
+}
+
+/// A pin may come from a later version, or from a member that has other files.
+bool pin_applies(const std::string& key, const std::string& value, const Layers& layers) {
+  const Key* row = find_key(key);
+  if (row == nullptr || !parse_value(row->type, value, row->range, row->words)) return false;
+  const std::string group = key.substr(0, key.rfind('.') + 1);
+  const auto is_of_group = [&](const Setting& setting) { return setting.key.starts_with(group); };
+  return !is_definition_key(key) || std::ranges::any_of(layers.emqx5.settings, is_of_group);
+}
+
+void add_pins(Merged& merged, const Layers& layers) {
+  for (const auto& [key, value] : layers.saved.pinned) {
+    if (!pin_applies(key, value, layers)) continue;
+    if (key.find('*') == std::string::npos) merged.settings[key] = {key, value, pin_origin};
+    for (const Setting& implied : layers.emqx5.defaults) {
+      if (matches(key, implied.key)) merged.settings[implied.key] = {implied.key, value, pin_origin};
+    }
+  }
+}
+
+bool is_set_to(const Merged& merged, const std::string& key, std::string_view value) {
+  const auto setting = merged.settings.find(key);
+  return setting != merged.settings.end() && setting->second.value == value;
+}
+
+void add_unsupported(Merged& merged, const std::vector<std::string>& lines) {
+  const bool ignores_tenants = is_set_to(merged, "migration.emqx_multi_tenancy", "ignore");
+  for (const std::string& line : lines) {
+    if (line.find(": multi_tenancy") == std::string::npos) {
+      merged.unsupported.push_back(line);
+    } else if (ignores_tenants) {
+      merged.warnings.push_back(line + "; ignored, because migration.emqx_multi_tenancy = ignore");
+    } else {
+      merged.unsupported.push_back(line + "; migration.emqx_multi_tenancy = ignore starts without it");
+    }
+  }
 }
 
 /// The translation has options for listeners that it does not open, in case another source does.
@@ -121,6 +164,13 @@ Result<Values> read_values(const std::filesystem::path& path) {
   return values;
 }
 
+Result<Values> read_pins(const std::filesystem::path& path) {
+  if (std::error_code error; !std::filesystem::exists(path, error)) return Values();
+  std::ifstream file(path);
+  if (!file) return fail(Errc::io, "cannot read " + path.string());
+  return read_at_most(file, 16, path.string()).and_then(parse_pins);
+}
+
 std::string data_dir(const Merged& merged) {
   const auto setting = merged.settings.find("node.data_dir");
   if (setting != merged.settings.end()) return setting->second.value;
@@ -163,6 +213,27 @@ void add_installed_acl(const std::string& config_file, Source& source) {
     source.defaults.push_back({"acl_file", acl.string(), "installed"});
 }
 
+Merged merge_layers(const Layers& layers, bool implies_tls) {
+  Merged merged;
+  if (layers.emqx5.found) add_emqx5_defaults(merged, layers, implies_tls);
+  add_pins(merged, layers);
+  for (const Setting& setting : layers.file.defaults) merged.settings[setting.key] = setting;
+  add(merged, layers.file);
+  add_fallbacks(merged, layers.environment.backend_fallbacks);
+  const Source cluster = source_of(layers.saved.cluster, "conf set --cluster");
+  const Source node = source_of(layers.saved.node, "conf set");
+  const Source* const later[] = {&cluster, &node, &layers.environment, &layers.arguments};
+  for (const Source* source : later) add(merged, *source);
+  merged.overridden = overrides_of(layers.file, later);
+  merged.files = layers.file.files;
+  drop_options_of_closed_listeners(merged, layers.emqx5.defaults);
+  drop_options_of_closed_listeners(merged, layers.emqx5.settings);
+  disable_ignored_hook_servers(merged, layers.emqx5.settings);
+  merged.has_emqx5 = layers.emqx5.found;
+  add_unsupported(merged, layers.emqx5.unsupported);
+  return merged;
+}
+
 }  // namespace
 
 std::string Override::describe(std::string_view key) const {
@@ -196,13 +267,35 @@ Result<Saved> read_saved(const Request& request) {
   if (!cluster) return tl::unexpected<Error>(std::move(cluster.error()));
   auto node = read_values(directory / Saved::node_file);
   if (!node) return tl::unexpected<Error>(std::move(node.error()));
-  return Saved{.cluster = std::move(*cluster), .node = std::move(*node)};
+  auto pinned = read_pins(directory / Saved::pinned_file);
+  if (!pinned) return tl::unexpected<Error>(std::move(pinned.error()));
+  return Saved{.cluster = std::move(*cluster), .node = std::move(*node), .pinned = std::move(*pinned)};
 }
 
 std::string format_saved(const Values& values) {
   std::string text = "## Written by `meshmq_ctl conf set`; read after the configuration file.\n";
   for (const auto& [key, value] : values) text += fmt::format("{} = {}\n", key, value);
   return text;
+}
+
+std::string format_pins(const Values& pins) {
+  std::string text = "## Written by an upgrade. To override a line, set its key in the configuration.\n";
+  for (const auto& [key, value] : pins) text += fmt::format("{} = {}\n", key, value);
+  return text;
+}
+
+Result<Values> parse_pins(const std::string& text) {
+  Values pins;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines >> std::ws, line);) {
+    if (line.starts_with('#')) continue;
+    const std::size_t equals = line.find('=');
+    if (equals == std::string::npos)
+      return fail(Errc::malformed,
+                  fmt::format("{}: expected `key = value`, not '{}'", Saved::pinned_file, line));
+    pins.emplace(trim(line.substr(0, equals)), trim(line.substr(equals + 1)));
+  }
+  return pins;
 }
 
 bool can_be_saved(std::string_view key, std::string_view value) {
@@ -212,22 +305,10 @@ bool can_be_saved(std::string_view key, std::string_view value) {
 }
 
 Merged merge(const Layers& layers) {
-  Merged merged;
-  if (layers.emqx5.found) add_emqx5_defaults(merged, layers);
-  for (const Setting& setting : layers.file.defaults) merged.settings[setting.key] = setting;
-  add(merged, layers.file);
-  add_fallbacks(merged, layers.environment.backend_fallbacks);
-  const Source cluster = source_of(layers.saved.cluster, "conf set --cluster");
-  const Source node = source_of(layers.saved.node, "conf set");
-  const Source* const later[] = {&cluster, &node, &layers.environment, &layers.arguments};
-  for (const Source* source : later) add(merged, *source);
-  merged.overridden = overrides_of(layers.file, later);
-  merged.files = layers.file.files;
-  drop_options_of_closed_listeners(merged, layers.emqx5.defaults);
-  drop_options_of_closed_listeners(merged, layers.emqx5.settings);
-  disable_ignored_hook_servers(merged, layers.emqx5.settings);
-  merged.has_emqx5 = layers.emqx5.found;
-  merged.unsupported = layers.emqx5.unsupported;
+  Merged merged = merge_layers(layers, true);
+  // Any source can set this key, and it decides about the lowest layer.
+  if (!merged.implied_listeners.empty() && is_set_to(merged, "migration.implied_tls_listeners", "off"))
+    return merge_layers(layers, false);
   return merged;
 }
 

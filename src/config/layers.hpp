@@ -1,6 +1,6 @@
 #pragma once
-// The sources of one node's configuration, in their order: defaults < file < what `conf set` has saved, for
-// the whole cluster and then for this node < environment < command line.
+// The sources of one node's configuration, in their order: defaults < pins < file < what `conf set` has
+// saved, for the whole cluster and then for this node < environment < command line.
 
 #include <map>
 #include <optional>
@@ -23,12 +23,23 @@ using Variables = std::vector<std::pair<std::string, std::string>>;
 struct Saved {
   static constexpr const char* cluster_file = "conf-set-cluster.conf";
   static constexpr const char* node_file = "conf-set.conf";
+  static constexpr const char* pinned_file = "pinned.conf";
 
   Values cluster;
   Values node;
+  /// Written by an upgrade, to keep the behavior of an earlier release. A key with `*` replaces the defaults
+  /// of EMQX 5 that it matches.
+  Values pinned = {};
 
   friend bool operator==(const Saved&, const Saved&) = default;
 };
+
+/// The Setting::origin of Saved::pinned.
+inline constexpr const char* pin_origin = "pinned";
+/// Whether a Setting::origin is a default of MeshMQ or of EMQX 5.
+inline bool is_default_origin(std::string_view origin) {
+  return origin.ends_with("default");
+}
 
 struct Request {
   std::optional<std::string> file;
@@ -61,6 +72,9 @@ Layers read_layers(const Request& request);
 Result<Saved> read_saved(const Request& request);
 /// One of those files.
 std::string format_saved(const Values& values);
+/// Saved::pinned_file, whose keys may contain `*`.
+std::string format_pins(const Values& pins);
+Result<Values> parse_pins(const std::string& text);
 /// Whether a file can hold the value: it is one line and nothing of it looks like a comment.
 bool can_be_saved(std::string_view key, std::string_view value);
 
@@ -89,6 +103,8 @@ struct Merged {
   std::vector<std::string> files = {};  ///< see Source
   bool has_emqx5 = false;
   std::vector<std::string> unsupported = {};  ///< see Emqx5Layer
+  /// The keys of the listeners that are open only because migration.implied_tls_listeners is on.
+  std::vector<std::string> implied_listeners = {};
 };
 
 Merged merge(const Layers& layers);

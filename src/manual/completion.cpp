@@ -14,12 +14,12 @@ namespace {
 
 constexpr std::string_view ctl_options[] = {"--config", "--node",  "--cookie", "--data-dir",
                                             "--json",   "--table", "--help"};
-constexpr std::string_view server_options[] = {"--config",         "--data-dir", "--set",
-                                               "--ports-file",     "--pid-file", "--from-emqx",
-                                               "--from-mosquitto", "--verbose",  "--help"};
+constexpr std::string_view server_options[] = {"--config",   "--data-dir", "--set",       "--ports-file",
+                                               "--pid-file", "--to",       "--from-emqx", "--from-mosquitto",
+                                               "--verbose",  "--help"};
 /// Those with a value of their own behind them.
 constexpr std::string_view valued =
-    "--config|--node|--cookie|--data-dir|--set|--ports-file|--pid-file|--from-emqx|--from-mosquitto";
+    "--config|--node|--cookie|--data-dir|--set|--to|--ports-file|--pid-file|--from-emqx|--from-mosquitto";
 constexpr std::string_view with_path =
     "--config|--data-dir|--ports-file|--pid-file|--from-emqx|--from-mosquitto";
 

@@ -58,6 +58,7 @@ std::string meshmq_page() {
   text += item("--set KEY=VALUE", "Overrides the configuration file and the environment; may be repeated.");
   text += item("--ports-file FILE", "Write the ports that the node listens on to FILE, as JSON.");
   text += item("--pid-file FILE", "Write the process ID to FILE while the node accepts clients.");
+  text += item("--to VERSION", "With downgrade: the earlier version. Fails if anything would stop it.");
   text += item("--from-emqx FILE, --from-mosquitto FILE",
                "With check-config: translate another broker's configuration and print the result.");
   text += item("--verbose", "With version: also print the commit.");

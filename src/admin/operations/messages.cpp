@@ -39,7 +39,7 @@ Checked<std::string> requested_properties(const MessageRequest& request) {
 }
 
 Result<void> check_requested_topic(const broker::Config& zones, const std::string& name, Now now) {
-  if (const std::string_view fault = broker::topic_fault(zones, name); !fault.empty())
+  if (const std::string_view fault = broker::internal_topic_fault(zones, name); !fault.empty())
     return fail(topic::is_valid_name(name) ? Errc::limit_exceeded : Errc::malformed, std::string(fault));
   if (zones.delayed && topic::is_delayed(name) && !topic::parse_delayed(name, now.wall))
     return fail(Errc::invalid_argument, std::string(to_string(broker::PublishRefusal::invalid_delay)));

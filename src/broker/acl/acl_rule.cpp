@@ -24,7 +24,7 @@ bool AclWho::means(const AclClient& client) const {
       return range.contains(client.address);
     case Kind::attribute:
     case Kind::attribute_pattern: {
-      const auto value = topic::attribute_value(client.attributes, attribute);
+      const auto value = client.attribute(attribute);
       return value && (pattern ? pattern->matches(*value) : *value == text);
     }
     case Kind::all_of:

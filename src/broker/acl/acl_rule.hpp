@@ -24,6 +24,12 @@ struct AclClient {
   std::string_view cn{};      ///< common name of its certificate; empty: none
   std::string_view zone{};
   topic::AttributesView attributes{};
+  bool attributes_allow_empty = true;  ///< false: an empty attribute counts as missing
+
+  std::optional<std::string_view> attribute(std::string_view name) const {
+    const auto value = topic::attribute_value(attributes, name);
+    return value == "" && !attributes_allow_empty ? std::nullopt : value;
+  }
 };
 
 /// The QoS and retain flag of a PUBLISH, or the QoS that a SUBSCRIBE requests.

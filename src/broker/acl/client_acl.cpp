@@ -30,7 +30,7 @@ std::string_view acl_value(const topic::Token& token, const AclClient& client) {
     case 'z':
       return client.zone;
     case topic::attribute_letter:
-      return topic::attribute_value(client.attributes, token.attribute()).value_or("");
+      return client.attribute(token.attribute()).value_or("");
     default:
       return token.text;
   }
@@ -44,8 +44,8 @@ std::optional<std::string> with_names(std::string_view filter, const AclClient& 
     const topic::Token token = topic::take_token(filter, topic::acl_letters, topic::name_letters);
     const bool is_name = token.letter != topic::Token::literal;
     const std::string_view text = acl_value(token, client);
-    const bool is_set = !text.empty() || (token.letter == topic::attribute_letter &&
-                                          topic::attribute_value(client.attributes, token.attribute()));
+    const bool is_set =
+        !text.empty() || (token.letter == topic::attribute_letter && client.attribute(token.attribute()));
     if (is_name && (!is_set || text.find_first_of(forbidden) != std::string_view::npos)) return std::nullopt;
     result += text;
   }

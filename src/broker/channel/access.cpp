@@ -20,7 +20,8 @@ AclIdentity::AclIdentity(const Channel& channel, std::string_view client_id, std
               address_,
               channel.peer ? channel.peer->cn : std::string_view(),
               channel.zone->configured_zone(),
-              attributes_of(channel)} {}
+              attributes_of(channel),
+              channel.zone->attributes_allow_empty} {}
 
 void Access::set(AccessPolicy policy) {
   policy_ = std::move(policy);

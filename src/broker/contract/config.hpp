@@ -40,6 +40,7 @@ struct Config {
   bool ignore_loop_deliver = false;                         ///< mqtt.ignore_loop_deliver (3.x clients)
   bool check_payload_format = false;                        ///< mqtt.check_payload_format
   bool check_property_text = false;                         ///< mqtt.check_property_text
+  bool check_internal_topics = true;                        ///< node: mqtt.check_internal_topics
   ShortString response_information = {};                    ///< mqtt.response_information
   bool retain_available = true;                             ///< mqtt.retain_available
   bool wildcard_subscription = true;                        ///< mqtt.wildcard_subscription
@@ -79,6 +80,7 @@ struct Config {
   bool reauthorize_sessions = true;                          ///< zone.*.reauthorize_sessions
   bool mountpoint_allow_slash = false;                       ///< zone.*.mountpoint_allow_slash
   bool mountpoint_allow_empty = false;                       ///< zone.*.mountpoint_allow_empty
+  bool attributes_allow_empty = true;                        ///< mqtt.client_attrs_allow_empty
   std::vector<std::string> auth_order = {};                  ///< zone.*.auth_order
   std::vector<std::string> acl_order = {};                   ///< zone.*.acl_order
   Duration shared_rebalance_after{2000};                     ///< broker.shared_rebalance_after

@@ -18,4 +18,8 @@ std::string_view topic_fault(const Config& zones, std::string_view name) {
   return zones.in_any_zone(fits) ? "" : "the topic has more levels than mqtt.max_topic_levels";
 }
 
+std::string_view internal_topic_fault(const Config& zones, std::string_view name) {
+  return !zones.check_internal_topics && topic::is_valid_name(name) ? "" : topic_fault(zones, name);
+}
+
 }  // namespace meshmq::broker

@@ -17,6 +17,7 @@ struct Access {
   std::string api_keys_file;                      ///< management.bootstrap_apps_file
   std::string bans_file;                          ///< banned.bootstrap_file
   std::map<std::string, std::string> attributes;  ///< client_attrs.*: expressions by name
+  bool attributes_prefer_sql = false;             ///< mqtt.client_attrs_language
   bool ignores_unsupported_emqx_settings = false;
   /// Keys of backends (backend_schema.cpp) that are set or have a default, by their whole names.
   std::map<std::string, Value, std::less<>> backends;

@@ -60,6 +60,11 @@ bool is_variable(const Place& place) {
   return place.origin.starts_with(variable_origin);
 }
 
+bool is_tenant_limit(std::string_view path) {
+  return path.starts_with("multi_tenancy.") &&
+         (path.find("max_") != path.npos || path.find("limiter") != path.npos);
+}
+
 bool may_restrict_access(const Place& place) {
   // The defaults, which EMQX writes into cluster.hocon.
   if (place.path.starts_with("multi_tenancy.") && place.value != nullptr &&
@@ -240,7 +245,9 @@ void Translator::leave_to_v4(const Place& place) {
 }
 
 void Translator::report_unknown(const Place& place) {
-  if (may_restrict_access(place)) {
+  if (is_tenant_limit(place.path) && place.value->text != "infinity") {
+    warn(place, "limits for each tenant are not enforced");
+  } else if (may_restrict_access(place)) {
     result_.unsupported.push_back(
         fmt::format("{}: {}: MeshMQ does not know this EMQX 5 setting, which may restrict access",
                     place.origin, place.path));

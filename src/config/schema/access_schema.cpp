@@ -59,6 +59,11 @@ void bootstrap_type(Target& t, const Value& v) {
 void client_attribute(Target& t, const Value& v) {
   t.config.access.attributes.insert_or_assign(std::string(name_in("client_attrs.*", t.key)), v.text);
 }
+void attribute_language(Target& t, const Value& v) {
+  t.config.access.attributes_prefer_sql = v.text == "sql";
+}
+/// For keys that config::merge() has applied.
+void merge_option(Target&, const Value&) {}
 void allow_anonymous(Target& t, const Value& v) {
   t.zone->allow_anonymous = v.text == "true";
   t.zone->quick_deny = v.text == "false_quick_deny";
@@ -140,6 +145,18 @@ constexpr Key access_table[] = {
      unsupported_emqx_settings,
      {},
      "refuse ignore"},
+    {"migration.emqx_multi_tenancy",
+     Type::word,
+     restart,
+     "refuse",
+     "Action on EMQX 5's multi_tenancy settings that restrict access: refuse to start, or warn",
+     merge_option,
+     {},
+     "refuse ignore"},
+    {"migration.implied_tls_listeners", Type::flag, restart, "on",
+     "With an EMQX 5 configuration, a certificate in etc/certs opens ports 8883 and 8084 even if MeshMQ's "
+     "keys name the listeners on 1883 and 8083, as in the image",
+     merge_option},
     {"acl_file", Type::text, at_once, "",
      "ACL file, in EMQ X or mosquitto format; or the rules themselves, or `none`. If unset, the installed "
      "acl.conf applies, or else the built-in copy of it",
@@ -203,6 +220,17 @@ constexpr Key access_table[] = {
      "Expression that computes this client attribute before authentication, such as `nth(1, tokens(clientid, "
      "'-'))`",
      client_attribute},
+    {"mqtt.client_attrs_language",
+     Type::word,
+     new_clients,
+     "variform",
+     "Language of the client attribute expressions that are valid in both: EMQX's Variform, or rule SQL",
+     attribute_language,
+     {},
+     "variform sql"},
+    {"mqtt.client_attrs_allow_empty", Type::flag, new_clients, "on",
+     "An empty client attribute is a value in ACL rules and backend queries; if off, it counts as missing",
+     zone_access<&B::attributes_allow_empty>},
     {"auth.argon2.memory",
      Type::bytes,
      at_once,

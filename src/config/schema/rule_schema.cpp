@@ -1,7 +1,9 @@
 // Keys that define rules, resources and shared actions, and those of EMQ X's rule engine and webhook plugins.
 
+#include "base/text.hpp"
 #include "config/schema/assign.hpp"
 #include "config/schema/schema.hpp"
+#include "url/url.hpp"
 
 namespace meshmq::config {
 
@@ -11,9 +13,19 @@ void rules_ignore_sys(Target& t, const Value& v) {
   assign(t.config.node.rules.ignore_sys, v);
 }
 
+void ignored_forwards(Target& t, const Value& v) {
+  if (v.text == "none") return;
+  for (const std::string& id : split_list(v.text))
+    t.config.node.rules.ignored_forwards.push_back(url::decode(id).value_or(id));
+}
+
 constexpr Key rule_table[] = {
     {"rule_engine.ignore_sys_message", Type::flag, at_once, "on", "Do not run rules for messages under $SYS",
      rules_ignore_sys},
+    {"rule_engine.ignore_forwards_of", Type::text, at_once, "none",
+     "Comma-separated, percent-encoded IDs of bridge resources that send only what rules give them, whatever "
+     "their `forwards`",
+     ignored_forwards},
     {"rule_engine.events.*", Type::text, at_once, "",
      "Also publish this event as JSON to $events/<event>: off, on, or on with a QoS such as `on, qos1`",
      rule_setting},

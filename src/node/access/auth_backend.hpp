@@ -52,6 +52,7 @@ struct AuthQuestion {
   std::string peer_port{};
   std::string zone{};
   topic::Attributes attributes{};
+  bool attributes_allow_empty = true;  ///< false: an empty attribute counts as missing
   // --- for the chain itself
   TimePoint since{};  ///< of the client's first request, so that its later ones keep their place in the queue
   bool uncached = false;

@@ -74,7 +74,8 @@ inline std::optional<std::string> placeholder_value(char letter, const AuthQuest
 
 inline std::optional<std::string> placeholder_value(const topic::Token& token, const AuthQuestion& question) {
   if (token.letter != topic::attribute_letter) return placeholder_value(token.letter, question);
-  return std::optional<std::string>(topic::attribute_value(question.attributes, token.attribute()));
+  const auto value = topic::attribute_value(question.attributes, token.attribute());
+  return value == "" && !question.attributes_allow_empty ? std::nullopt : std::optional<std::string>(value);
 }
 
 /// The letter if all of `text` is one placeholder of `letters`, in either form.

@@ -77,6 +77,7 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
       question_(question_of(plan_.request)) {
   question_.since = context.now.mono;
   question_.zone = zone().configured_zone();
+  question_.attributes_allow_empty = zone().attributes_allow_empty;
   const AdmissionPurpose purpose = plan_.request.purpose;
   if (purpose == AdmissionPurpose::connect && context.initial_attributes)
     question_.attributes = plan_.request.attributes =

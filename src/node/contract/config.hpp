@@ -64,6 +64,7 @@ struct RuleSettings {
   /// For the kv_store functions; it must be safe for all workers. nullptr: each worker has its own.
   std::shared_ptr<rule::KvStore> store{};
   std::map<std::string, std::string, std::less<>> variables{};  ///< the EMQXVAR_ variables, for getenv()
+  std::vector<std::string> ignored_forwards{};                  ///< rule_engine.ignore_forwards_of
 };
 
 struct Config {

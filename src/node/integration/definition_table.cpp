@@ -65,6 +65,13 @@ void DefinitionTable::set_configured(const rule::Definitions& definitions) {
   apply();
 }
 
+void DefinitionTable::ignore_forwards_of(const std::vector<std::string>& bridges) {
+  if (bridges == catalog_.ignored_forwards) return;
+  for (const std::string& id : std::exchange(catalog_.ignored_forwards, bridges))
+    dirty_.emplace(DefinitionKind::resource, id);
+  for (const std::string& id : bridges) dirty_.emplace(DefinitionKind::resource, id);
+}
+
 std::string DefinitionTable::configured_by(const Name& name) const {
   const cluster::Membership& membership = cluster_.membership();
   if (own_.contains(name)) return membership.self();
@@ -144,6 +151,20 @@ void DefinitionTable::apply() {
   for (const auto& [id, one] : std::exchange(implied_, catalog_.implied_rules())) affected.insert(id);
   for (const auto& [id, one] : implied_) affected.insert(id);
   for (const std::string& id : affected) compile(id);
+  warn_of_second_feeds(names);
+}
+
+/// Version 0.2 ignored `forwards`, so its users have written rules for the same messages.
+void DefinitionTable::warn_of_second_feeds(const std::set<Name>& changed) const {
+  for (const auto& [kind, id] : changed) {
+    if (kind != DefinitionKind::resource || !implied_.contains("bridge:" + id)) continue;
+    const std::vector<std::string> rules = catalog_.rules_using(kind, id);
+    if (rules.empty()) continue;
+    log_.warning(
+        "resource '{0}' sends its forwards in addition to the messages of rule '{1}'; "
+        "rule_engine.ignore_forwards_of = {0} sends only those of rules",
+        id, rules.front());
+  }
 }
 
 template <class Definition, class Decode>

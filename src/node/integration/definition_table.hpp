@@ -45,6 +45,7 @@ class DefinitionTable {
   /// An empty value deletes the row.
   void store(const Name& name, std::string_view value, Now now);
   void set_configured(const rule::Definitions& definitions);
+  void ignore_forwards_of(const std::vector<std::string>& bridges);
   /// Brings the catalog up to date with the rows.
   void apply();
   Changes take_changes() { return std::exchange(changes_, {}); }
@@ -58,6 +59,7 @@ class DefinitionTable {
   void update(const Name& name, rule::Catalog::ById<Definition>& definitions, Decode decode);
   void update_sink(const std::string& id);
   void compile(const std::string& id);
+  void warn_of_second_feeds(const std::set<Name>& changed) const;
   void note_problem(const Name& name, const Error& error);
   void write_own_rows(Now now);
   void erase_rows_of_former_members(Now now);

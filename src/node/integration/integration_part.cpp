@@ -43,6 +43,7 @@ class IntegrationPart::Implementation final : public Integration {
   }
   Result<void> remove(DefinitionKind kind, std::string_view id, Now now) override;
   void set_configured(rule::Definitions definitions, Now now) override {
+    definitions_.ignore_forwards_of(context_.config.rules.ignored_forwards);
     definitions_.set_configured(definitions);
     publish_changes(now);
   }

@@ -11,6 +11,7 @@
 #include "node/integration/event_client.hpp"
 #include "node/integration/worker_lanes.hpp"
 #include "node/integration/worker_rules.hpp"
+#include "topic/filter.hpp"
 
 namespace meshmq::node {
 
@@ -37,9 +38,11 @@ struct WorkerIntegration::Parts {
 };
 
 void WorkerIntegration::Parts::handle(const Received& m, Now now) {
-  const std::string_view fault = broker::topic_fault(worker.config.broker, m.message->topic());
+  const std::string_view fault = broker::internal_topic_fault(worker.config.broker, m.message->topic());
   if (m.source.empty() && !fault.empty()) {
-    worker.log.warning("bridge {}: message on '{:.200}' dropped: {}", m.resource, m.message->topic(), fault);
+    worker.log.warning(
+        "bridge {}: message on '{:.200}' dropped: {}{}", m.resource, m.message->topic(), fault,
+        topic::is_valid_name(m.message->topic()) ? "; mqtt.check_internal_topics = false accepts it" : "");
     worker.broker.publishing().discard(broker::Discard::invalid_topic);
     // A refusal would be retried forever, and hold up the messages after it.
     received.committed.emplace_back(m.token, true);

@@ -218,7 +218,8 @@ Result<void> WorkerRules::republish(const Active& active, const rule::CompiledAc
     return fail(Errc::limit_exceeded,
                 fmt::format("a message is republished at most {} times in a row", hops_max));
   if (Result<void> rendered = action.republish->render(input, republished_); !rendered) return rendered;
-  if (const std::string_view fault = broker::topic_fault(config_.broker, republished_.topic); !fault.empty())
+  if (const std::string_view fault = broker::internal_topic_fault(config_.broker, republished_.topic);
+      !fault.empty())
     return fail(Errc::invalid_argument, std::string(fault));
   if (!allowed_prefixes(*active.rule, *action.republish, event).cover(republished_.topic)) {
     return fail(Errc::refused,

@@ -32,6 +32,8 @@ class SharedSettings final : public ControlPart {
       : writer_(writer), ports_(ports) {
     shared.add(SharedTable::settings, rows_);
     rows_.on_change = [this](std::string_view key, std::string_view) { changed_.emplace(key); };
+    shared.add(SharedTable::pins, pins_);
+    pins_.on_change = [this](std::string_view, std::string_view) { pins_changed_ = true; };
   }
 
   /// `value` is one line. An empty value unsets the key on all nodes.
@@ -63,8 +65,17 @@ class SharedSettings final : public ControlPart {
     });
     return values;
   }
+  /// Pins have a table of their own, which earlier versions replicate but do not apply.
+  void pin(std::string_view key, std::string_view value, Now now) {
+    if (pins_.find(key) == nullptr) writer_.write(SharedTable::pins, pins_, key, value, now);
+  }
+  std::map<std::string, std::string, std::less<>> pins() const {
+    std::map<std::string, std::string, std::less<>> values;
+    pins_.for_each_live([&](std::string_view key, std::string_view row) { values.emplace(key, row); });
+    return values;
+  }
   void write_rows(Now) override {
-    if (!changed_.empty()) ports_.settings_changed();
+    if (std::exchange(pins_changed_, false) || !changed_.empty()) ports_.settings_changed();
   }
   /// The keys whose values changed since the last call, including those loaded from disk.
   std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
@@ -84,6 +95,8 @@ class SharedSettings final : public ControlPart {
   ControlPorts& ports_;
   LwwRows rows_;
   std::set<std::string> changed_;
+  LwwRows pins_;
+  bool pins_changed_ = false;
 };
 
 }  // namespace meshmq::node

@@ -279,6 +279,7 @@ Catalog::ById<Rule> Catalog::implied_rules() const {
   ById<Rule> implied;
   for (const auto& [id, resource] : resources) {
     if (resource.type != bridge_type_name || rules.contains("bridge:" + id)) continue;
+    if (std::ranges::count(ignored_forwards, id) > 0) continue;
     const auto settings =
         resolved_config(resource).and_then([](const Value& config) { return read_bridge_settings(config); });
     if (!settings || settings->forwards.empty() || has_forwarding_rule(*this, id)) continue;

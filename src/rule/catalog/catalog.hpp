@@ -38,6 +38,7 @@ struct Catalog {
   ById<Resource> resources;
   ById<SharedAction> actions;
   ById<Rule> rules;
+  std::vector<std::string> ignored_forwards{};  ///< the ids of bridges that get no implied rule
 
   /// Whether the definition may be stored, as a new one or in place of the one with its id.
   Result<void> check(const Resource& resource) const;

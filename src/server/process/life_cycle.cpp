@@ -5,6 +5,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
@@ -35,6 +36,9 @@
 #include "server/settings/configuration.hpp"
 #include "server/settings/descriptors.hpp"
 #include "server/settings/translate_config.hpp"
+#include "server/upgrade/advice.hpp"
+#include "server/upgrade/downgrade.hpp"
+#include "server/upgrade/release_record.hpp"
 #include "server/wiring/node_process.hpp"
 
 namespace meshmq::server {
@@ -76,12 +80,24 @@ int complain(const std::string& line) {
 struct Configured {
   config::Request request;
   config::Loaded loaded;
+  Upgrade upgrade{};
 };
 
-Configured load(const Options& options) {
+/// `locate` is enough to find a running node, and does not read the store.
+enum class LoadTo : bool { locate, run };
+
+Configured load(const Options& options, LoadTo purpose = LoadTo::run) {
   std::vector<std::string> unreadable;
   Configured result{.request = request_of(options, unreadable), .loaded = {}};
   result.loaded = config::load(result.request);
+  if (purpose == LoadTo::run) {
+    const auto upgrade = plan_upgrade(result.request, result.loaded.config);
+    if (!upgrade) unreadable.push_back(upgrade.error().message);
+    result.upgrade = upgrade.value_or(Upgrade());
+    for (const auto& [key, value] : result.upgrade.pins) result.request.saved.pinned[key] = value;
+    if (!result.upgrade.pins.empty()) result.loaded = config::load(result.request);
+    std::ranges::move(advice_warnings(result.loaded), std::back_inserter(result.loaded.warnings));
+  }
   result.loaded.errors.insert(result.loaded.errors.begin(), unreadable.begin(), unreadable.end());
   complete(result.loaded.config);
   check_emqx_leftovers(result.loaded);
@@ -167,6 +183,9 @@ int run_node(const Options& options, Configured configured, bool to_console, con
   if (!log) return fail_with(log.error().message);
   for (const std::string& line : describe_sources(configured.request, loaded)) (*log)->announce(line);
   log_unclean_shutdown(*data, Logger(log->get()));
+  const auto recorded =
+      record_upgrade(*data, configured.upgrade, configured.request.saved.pinned, Logger(log->get()));
+  if (!recorded) return fail_with(recorded.error().message);
   log_closed_dashboard(loaded, Logger(log->get()));
   for (const std::string& warning : loaded.warnings) Logger(log->get()).warning("{}", warning);
   if (const std::string open = config::anonymous_access(loaded.config); !open.empty())
@@ -216,7 +235,7 @@ int with_config(const Options& options, Then&& then) {
 /// locating it.
 template <class Then>
 int with_directory(const Options& options, Then&& then) {
-  const config::Loaded loaded = load(options).loaded;
+  const config::Loaded loaded = load(options, LoadTo::locate).loaded;
   const bool lost = options.config_file && ::access(options.config_file->c_str(), R_OK) != 0 &&
                     !loaded.merged.settings.contains("node.data_dir");
   if (!lost) return then(loaded.config);
@@ -336,7 +355,7 @@ int restart_as_it_runs(long pid, const Options& given) {
 }
 
 int restart(const Options& options) {
-  const std::string data_dir = load(options).loaded.config.data_dir;
+  const std::string data_dir = load(options, LoadTo::locate).loaded.config.data_dir;
   const std::vector<std::string> own_options = running_options(::getpid(), {});
   const auto switched = switch_to_node_user(data_dir);
   if (!switched) return complain(switched.error().message);
@@ -425,7 +444,10 @@ int version(const Options& options) {
 }
 
 int check_config(const Options& options) {
-  config::Loaded loaded = load(options).loaded;
+  Configured configured = load(options);
+  config::Loaded& loaded = configured.loaded;
+  for (const auto& [key, value] : configured.upgrade.pins)
+    loaded.warnings.push_back(describe_pin(key, value));
   check_files(loaded);
   for (const auto& [key, by] : loaded.merged.overridden) {
     if (by.by_saved_value()) loaded.warnings.push_back(fmt::format("{}: {}", key, by.describe(key)));
@@ -437,14 +459,42 @@ int check_config(const Options& options) {
   return success;
 }
 
-int downgrade(const Options& options) {
-  return with_config(options, [](const Configured& configured) {
-    const config::Config& config = configured.loaded.config;
-    const auto data = DataDir::open(config.data_dir);
-    if (!data) return complain(data.error().message);
+/// Unless `strict`, obstacles are warnings: scripts for 0.3 expect the conversion, and status 0.
+int downgrade_to(Version target, bool strict, const config::Loaded& loaded) {
+  const config::Config& config = loaded.config;
+  const auto data = DataDir::open(config.data_dir);
+  if (!data) return complain(data.error().message);
+  const auto stored = read_stored_data(config);
+  std::vector<std::string> obstacles =
+      downgrade_obstacles(target, loaded.merged, stored.value_or(StoredData()));
+  if (!stored) obstacles.push_back(stored.error().message);
+  for (const std::string& line : obstacles) complain(strict ? line : "warning: " + line);
+  const std::string remedy = fmt::format("Remove these before you start version {}.", format_version(target));
+  if (strict && !obstacles.empty()) return complain(remedy + " Nothing was changed.");
+  if (target < version_0_3) {
     if (const auto done = NodeStore::downgrade(config); !done) return complain(done.error().message);
-    print(fmt::format("Version 0.2 can now read {}.", config.data_dir));
-    return success;
+  }
+  // The earlier version would leave the record as it is, and the next upgrade would believe it.
+  data->remove(ReleaseRecord::file);
+  if (target == version_0_3 && !is_missing(config.data_dir + "/" + config::Saved::pinned_file))
+    complain(
+        "warning: version 0.3.0 does not read pinned.conf, and may grant more access: see the upgrade notes");
+  if (!obstacles.empty()) complain(remedy);
+  print(obstacles.empty()
+            ? fmt::format("Version {}.{} can now read {}.", target[0], target[1], config.data_dir)
+            : fmt::format("The session store in {} is converted.", config.data_dir));
+  return success;
+}
+
+int downgrade(const Options& options) {
+  const auto target = parse_version(options.downgrade_to.value_or("0.2"));
+  const std::vector<Version> listed = Release::listed();
+  if (!target || std::ranges::count(listed, *target) == 0) {
+    return complain(fmt::format("--to: expected a released version from {} to {}",
+                                format_version(listed.front()), format_version(listed.back())));
+  }
+  return with_config(options, [&](const Configured& configured) {
+    return downgrade_to(*target, options.downgrade_to.has_value(), configured.loaded);
   });
 }
 

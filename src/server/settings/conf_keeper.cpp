@@ -300,6 +300,19 @@ bool RuntimeConfig::take_for_cluster(const ConfigValues& values) {
   return true;
 }
 
+Result<void> RuntimeConfig::add_pins(const config::Values& pins) {
+  config::Layers layers = layers_;
+  layers.saved.pinned.insert(pins.begin(), pins.end());
+  // Even on a full disk they must apply. The next start takes them from the cluster again.
+  if (const auto saved =
+          data_.replace(config::Saved::pinned_file, config::format_pins(layers.saved.pinned), 0644);
+      !saved)
+    log_.error("Cannot save the pinned settings: {}", saved.error().message);
+  Plan planned = plan(std::move(layers));
+  if (!planned.errors.empty()) return fail(Errc::invalid_argument, planned.errors.front());
+  return carry_out(std::move(planned));
+}
+
 // ---------------------------------------------------------------- carrying out
 
 Result<void> RuntimeConfig::save(const config::Saved& saved) const {

@@ -48,6 +48,8 @@ class RuntimeConfig final : public admin::Configuration {
 
   const config::Request& sources() const { return request_; }
   const config::Merged& running() const { return running_; }
+  const config::Merged& desired() const { return desired_; }
+  const config::Values& pins() const { return layers_.saved.pinned; }
   std::vector<admin::ConfigEntry> entries() const override;
   bool has_secret(const std::string& key, std::string_view value) const override;
   bool has_emqx5() const override { return running_.has_emqx5; }
@@ -59,6 +61,8 @@ class RuntimeConfig final : public admin::Configuration {
   /// Applies changed cluster-wide values; an empty one was removed. Values that this node cannot apply are
   /// logged and skipped.
   void cluster_changed(const admin::ConfigValues& values);
+  /// Saves and applies the pins of another member.
+  Result<void> add_pins(const config::Values& pins);
 
  private:
   /// The outcome of a change of sources, before it is applied.

@@ -40,7 +40,7 @@ bool discovers_without_name(const config::Loaded& loaded) {
   const auto discovery = settings.find("cluster.discovery");
   if (discovery == settings.end() || discovery->second.value == "manual") return false;
   const auto name = settings.find("node.name");
-  return (name == settings.end() || name->second.origin.ends_with("default")) &&
+  return (name == settings.end() || config::is_default_origin(name->second.origin)) &&
          loaded.config.node.name.find("@127.") != std::string::npos;
 }
 
@@ -81,6 +81,8 @@ void check_emqx_leftovers(config::Loaded& loaded) {
 std::vector<std::string> describe_sources(const config::Request& request, const config::Loaded& loaded) {
   std::vector<std::string> files = loaded.merged.files;
   const std::filesystem::path data_dir = loaded.config.data_dir;
+  if (!request.saved.pinned.empty())
+    files.insert(files.begin(), (data_dir / config::Saved::pinned_file).string());
   if (!request.saved.cluster.empty()) files.push_back((data_dir / config::Saved::cluster_file).string());
   if (!request.saved.node.empty()) files.push_back((data_dir / config::Saved::node_file).string());
   if (files.empty()) files.emplace_back("none (built-in defaults)");

@@ -30,7 +30,8 @@ constexpr Verb verbs[] = {
     {"version", Action::version, "Print the version"},
     {"check-config", Action::check_config, "Validate the configuration without starting a node"},
     {"adopt", Action::adopt, "Assign the data directory of a renamed node to its new node.name"},
-    {"downgrade", Action::downgrade, "Convert the session store of a stopped node for version 0.2"},
+    {"downgrade", Action::downgrade,
+     "Prepare a stopped node for an earlier version, and name what that cannot use"},
 };
 
 /// The first word is neither an option nor a verb.
@@ -95,6 +96,8 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
     CLI::App* sub = app.add_subcommand(verb.word, verb.help);
     add_options(*sub);
     if (verb.action == Action::version) sub->add_flag("--verbose", options.verbose, "Also print the commit");
+    if (verb.action == Action::downgrade)
+      sub->add_option("--to", options.downgrade_to, "The earlier version; fail if anything would stop it");
     if (verb.action == Action::check_config) {
       CLI::Option* emqx =
           sub->add_option("--from-emqx", options.from_emqx,

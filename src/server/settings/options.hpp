@@ -43,6 +43,7 @@ struct Options {
   std::optional<std::string> from_emqx;
   std::optional<std::string> from_mosquitto;
   bool verbose = false;  ///< version: also the commit
+  std::optional<std::string> downgrade_to;
 };
 
 /// The program is to end at once: help was asked for and printed, or the arguments are wrong.

@@ -14,6 +14,14 @@
 
 namespace meshmq::server {
 
+inline Result<void> set_client_attributes(const config::Config& config, ControlShell& shell, Logger log) {
+  const auto attributes = access::make_initial_attributes(
+      config.access.attributes, config.node.rules.variables, log, config.access.attributes_prefer_sql);
+  if (!attributes) return tl::unexpected<Error>(attributes.error());
+  shell.event([&](node::Control& control) { control.access().chain().set_initial_attributes(*attributes); });
+  return {};
+}
+
 /// Backends that the options ask for join the chain; the first that cannot be made is the error.
 inline Result<void> add_auth_backends(boost::asio::io_context& io, const config::Config& config,
                                       ControlShell& shell, WorkPool& pool, Logger log) {
@@ -26,13 +34,8 @@ inline Result<void> add_auth_backends(boost::asio::io_context& io, const config:
     const auto said = std::make_shared<node::AuthAnswer>();
     pool.run([said, work = std::move(work)] { *said = work(); }, [said, id, answer] { answer(id, *said); });
   };
-  const auto attributes =
-      access::make_initial_attributes(config.access.attributes, config.node.rules.variables, log);
-  if (!attributes) return tl::unexpected<Error>(attributes.error());
-  shell.event([&](node::Control& control) {
-    control.access().chain().set_offload(offload);
-    control.access().chain().set_initial_attributes(*attributes);
-  });
+  if (auto set = set_client_attributes(config, shell, log); !set) return set;
+  shell.event([&](node::Control& control) { control.access().chain().set_offload(offload); });
   const auto slots = access::backend_slots(config.access);
   if (!slots) return tl::unexpected<Error>(slots.error());
   for (const access::BackendSlot& slot : *slots) {

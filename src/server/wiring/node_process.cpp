@@ -49,6 +49,7 @@
 #include "server/wiring/node_files.hpp"
 #include "server/wiring/original_node.hpp"
 #include "server/wiring/periodic_timer.hpp"
+#include "server/wiring/pin_exchange.hpp"
 #include "server/wiring/process_host.hpp"
 #include "server/wiring/process_signals.hpp"
 #include "server/wiring/remote_calls.hpp"
@@ -206,6 +207,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   Management management_{io_, config_, log_};
   ServiceManager service_{io_, [this] { return turns(); }};
   RuntimeConfig conf_;
+  PinExchange pins_{config_, conf_, shell_, host_, log_};
   DriftSource drift_{config_, conf_.running(), acl_};
   BackupDirectory backups_{
       config_.data_dir, config_.management.import_bytes_max,
@@ -373,6 +375,7 @@ Result<void> NodeProcess::Impl::start_discovery() {
 }
 
 Result<void> NodeProcess::Impl::start_listeners() {
+  pins_.run(*context_);
   // Workers must get the access rules before the first client connects.
   if (control_->end_of_turn(net::read_clock())) shell_.end_turn_soon();
   clients_wait_ = !control_->ready();
@@ -383,6 +386,7 @@ Result<void> NodeProcess::Impl::start_listeners() {
 void NodeProcess::Impl::open_listeners_when_ready() {
   if (!clients_wait_ || stopping_ || !control_->ready()) return;
   clients_wait_ = false;
+  pins_.run(*context_);
   auto started = open_listeners();
   if (started) started = write_ports();
   if (!started) log_.critical("{}", started.error().message);
@@ -391,6 +395,7 @@ void NodeProcess::Impl::open_listeners_when_ready() {
 Result<void> NodeProcess::Impl::open_listeners() {
   await_orders(worker_pointers_);
   for (const config::Listener& listener : config_.listeners) {
+    if (pins_.has_removed(listener)) continue;
     const std::string id = listener_id(listener);
     std::vector<std::string> warnings;
     auto setup = prepare_listener(listener, warnings, tickets_.keys());
@@ -425,6 +430,7 @@ void NodeProcess::Impl::reconfigure(const RuntimeConfig::Applied& applied) {
   context_->audit.configure(audit_settings(config));
   statsd_.reconfigure(config);
   drift_.reconfigure(config);
+  if (applied.keys.contains("mqtt.client_attrs_language")) (void)set_client_attributes(config, shell_, log_);
   if (applied.keys.contains("log.level") || applied.keys.contains("log.primary_log_level")) {
     host_.set_log_level(config.log.level);
     if (config.log.primary_level) host_.records().set_primary_level(*config.log.primary_level);
@@ -435,6 +441,7 @@ void NodeProcess::Impl::reconfigure(const RuntimeConfig::Applied& applied) {
 }
 
 void NodeProcess::Impl::take_cluster_settings() {
+  pins_.run(*context_);
   node::SharedSettings& settings = control_->shared_settings();
   admin::ConfigValues values;
   for (const std::string& key : settings.take_changed()) values.emplace_back(key, settings.value(key));

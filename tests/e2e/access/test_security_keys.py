@@ -52,6 +52,8 @@ NO_EFFECT_ON_RIGHTS = [
     "exhook.server.*.ssl.*",
     # Needs a token with an empty attribute, and is tested in test_client_attributes.py.
     "zone.*.mountpoint_allow_empty",
+    # These need the files of EMQX 5, and are tested in test_pins.py.
+    "migration.{emqx_multi_tenancy,implied_tls_listeners}",
     # Only raises an alarm.
     "os_mon.certificate_warning",
 ]

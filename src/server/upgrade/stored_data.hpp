@@ -1,0 +1,24 @@
+#pragma once
+// What upgrades and downgrades need to know of a store that this process has not opened.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "config/contract/config.hpp"
+#include "server/upgrade/release.hpp"
+
+namespace meshmq::server {
+
+struct StoredData {
+  std::optional<Version> version{};  ///< from the retained `$SYS/brokers/NODE/version`
+  rule::Catalog definitions{};       ///< those of the API and of this node's configuration
+  std::vector<std::string> queues{};
+  std::vector<std::string> publisher_keys{};
+};
+
+/// Changes no file. It starts threads, so the process cannot daemonize afterwards.
+Result<StoredData> read_stored_data(const config::Config& config);
+
+}  // namespace meshmq::server
