@@ -33,6 +33,7 @@ jobs:
           - test-tsan STRICT=1
           - upgrade-test
           - rolling-upgrade-test FROM=0.1
+          - rolling-upgrade-test FROM=0.2.0
           - kubernetes-test
           - package-test
           - distro-test

@@ -40,11 +40,18 @@ def expected_differences():
     return reasons
 
 
+def suites_of(tree):
+    """Name -> script, from the lines meshmq_e2e_test([FOLDER/]NAME)."""
+    found = re.findall(r"\nmeshmq_e2e_test\((\w+/)?(\w+)", (tree / "tests/CMakeLists.txt").read_text())
+    return {name: tree / f"tests/e2e/{folder}test_{name}.py" for folder, name in found}
+
+
 def failed_cases(tree, suite, programs):
     environment = {**os.environ, "MESHMQ_BIN": programs, "MESHMQ_CONFIG_KEYS": programs / "config_keys"}
+    environment["PYTHONPATH"] = tree / "tests/e2e"
     log = tree.parent / f"{suite}.log"
     with open(log, "w") as output:
-        command = ["timeout", "1200", sys.executable, tree / f"tests/e2e/test_{suite}.py"]
+        command = ["timeout", "1200", sys.executable, suites_of(tree)[suite]]
         status = subprocess.run(command, env=environment, stdout=output, stderr=output, cwd=tree).returncode
     failed = {f"{suite}.{case}" for case in FAILED_CASE.findall(log.read_text(errors="replace"))}
     print(f"{suite}: {'passed' if status == 0 else f'differs, see {log}'}", flush=True)
@@ -58,7 +65,7 @@ def main():
     parser.add_argument("suites", nargs="*", help="for example `rest`; default: all")
     options = parser.parse_args()
     tree = check_out_release()
-    suites = options.suites or re.findall(r"\nmeshmq_e2e_test\((\w+)", (tree / "tests/CMakeLists.txt").read_text())
+    suites = options.suites or list(suites_of(tree))
     expected = {case: why for case, why in expected_differences().items() if case.split(".")[0] in suites}
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         failed = set().union(*pool.map(lambda suite: failed_cases(tree, suite, options.bin.resolve()), suites))

@@ -26,7 +26,7 @@ class IntegrationsSample(SceneTest):
 
     def start_destinations(self, host):
         self.webhook = WebServer(host)
-        with unittest.mock.patch("web_service.PORT", 24080):
+        with unittest.mock.patch("support.web_service.PORT", 24080):
             self.webhook.start()
         self.addCleanup(self.webhook.stop)
         remote = self.scene.node(host, "remote@127.0.0.1", settings={"listener.tcp.external": "127.0.0.1:21009"})

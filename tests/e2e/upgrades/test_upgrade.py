@@ -14,10 +14,13 @@ from durability.test_failover import wait_for_replica
 from operating.test_operations import SETTINGS, api_of, log_in
 from access.test_tls_tickets import FULL, MAIN, Ticket, listener
 from support.workload import UNLIMITED_QUEUES, Workload
+from upgrades.test_pins import TENANTS, meshmq, rights
 
 EARLIER = pathlib.Path(os.environ["MESHMQ_EARLIER_BIN"])
-FROM_0_1 = b" 0.1." in subprocess.check_output([EARLIER / "meshmq", "version"])
+VERSION = subprocess.check_output([EARLIER / "meshmq", "version"], text=True).split()[-1]
+FROM_0_1, BEFORE_0_3 = VERSION.startswith("0.1."), VERSION.startswith(("0.1.", "0.2."))
 only_from_0_1 = unittest.skipUnless(FROM_0_1, "concerns a feature that only 0.1 lacks")
+only_before_0_3 = unittest.skipUnless(BEFORE_0_3, "concerns a feature that 0.3 has")
 
 
 class MixedCluster(SceneTest):
@@ -56,6 +59,21 @@ class Upgrade(MixedCluster):
         load.stop()
         self.assertEqual({device.sessions_begun for device in load.devices}, {1})
         print(f"{len(load.checked)} acknowledged messages, none lost")
+
+    @unittest.skipIf(FROM_0_1, "0.1 has no client attributes")
+    def test_clients_keep_their_rights_there_and_back(self):
+        first, second = nodes = self.cluster_of([EARLIER] * 2, TENANTS)
+        before = rights(first)
+        self.switch(second, BIN)
+        wait_running(nodes)
+        self.assertEqual(rights(second), before)
+        eventually(lambda: first.ctl("cluster", "verify", code=None).code == 0, "equal tables, and no drift")
+        second.stop()
+        self.assertEqual(meshmq(second, "downgrade", "--to", VERSION).returncode, 0)
+        second.programs = EARLIER
+        self.assertEqual(rights(second.start()), before)
+        self.assertNotIn("Cannot restore the membership", second.log())
+        wait_running(nodes)
 
     def test_a_session_from_an_earlier_node_keeps_its_long_queue(self):
         settings = {"listener.tcp.external.zone": "fleet", "zone.fleet.max_mqueue_len": 100}

@@ -4,12 +4,13 @@ import unittest
 
 from harness import BIN, eventually, main, wait_running
 from support.queue_checks import consumer, jobs, wait_queue, work_off
-from upgrades.test_upgrade import EARLIER, FROM_0_1, MixedCluster
+from upgrades.test_upgrade import BEFORE_0_3, EARLIER, FROM_0_1, MixedCluster, only_before_0_3
 
 GROUP = "$share/jobs/t"
 
 
 class QueuesBesideAnEarlierNode(MixedCluster):
+    @only_before_0_3
     def test_declarations_wait_for_the_last_upgrade(self):
         earlier, later = nodes = self.cluster_of([EARLIER, BIN], {})
         self.assertIn(earlier.name, str(later.ctl("queues", "create", "jobs", "t", code=1)))
@@ -26,6 +27,19 @@ class QueuesBesideAnEarlierNode(MixedCluster):
         member.disconnect()
         earlier.client().publish_all("t", jobs(20))
         wait_queue(earlier, messages=20)
+
+    @unittest.skipIf(BEFORE_0_3, "queues need 0.3")
+    def test_a_queue_is_served_there_and_back(self):
+        nodes = self.cluster_of([EARLIER] * 2, {})
+        nodes[0].ctl("queues", "create", "jobs", "t")
+        for step, programs in enumerate((BIN, BIN, EARLIER, EARLIER)):
+            node, other, backlog = nodes[step % 2], nodes[1 - step % 2], jobs(20, 20 * step)
+            other.client().publish_all("t", backlog)
+            self.switch(node, programs)
+            wait_running(nodes)
+            reader = consumer(node, "reader")
+            work_off([reader], backlog)
+            reader.disconnect()
 
     @unittest.skipIf(FROM_0_1, "0.1 has no lanes")
     def test_a_backlog_survives_an_earlier_node_that_joins_and_holds_it(self):

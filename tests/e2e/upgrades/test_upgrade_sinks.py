@@ -5,7 +5,7 @@ import unittest
 from harness import BIN, eventually_equal, main, wait_running
 from support.sink_servers import GOOD, WebServer, create_sink
 from support.sink_situations import wait_figure
-from upgrades.test_upgrade import EARLIER, FROM_0_1, MixedCluster
+from upgrades.test_upgrade import EARLIER, FROM_0_1, MixedCluster, only_before_0_3
 
 DEVICES = [f"device{number}" for number in range(8)]
 
@@ -68,6 +68,7 @@ class SinkBacklog(MixedCluster):
 
         eventually_equal(replayed, {b"rejected"}, "what has arrived")
 
+    @only_before_0_3
     def test_a_setting_that_an_older_member_cannot_read_is_refused(self):
         node = self.cluster_of([BIN, EARLIER], {})[0]
         config = '{"url": "http://127.0.0.1:1", "ordering_key": "${topic}"}'
