@@ -82,6 +82,11 @@ def listing(port: int, name: str) -> Any:
         return json.load(connection.getresponse())["data"]
 
 
+def unlisted_params(action: str) -> list[str]:
+    """The spellings of EMQ X 4 and EMQX 5 that the catalog accepts, but the API does not list."""
+    return ["$resource", "payload_tmpl"] + (["topic", "payload", "qos", "retain"] if action == "republish" else [])
+
+
 def sink_settings(programs: pathlib.Path) -> dict[str, str]:
     entries = {}
     with api_port(programs) as port:
@@ -90,6 +95,8 @@ def sink_settings(programs: pathlib.Path) -> dict[str, str]:
                 entries[f"{kind} {one['name']}"] = ""
                 for name, spec in one["params"].items():
                     entries[f"{kind} {one['name']}.{name}"] = ",".join(map(str, spec.get("enum", [])))
+                if kind == "action":
+                    entries |= {f"action {one['name']}.{name}": "" for name in unlisted_params(one["name"])}
     return entries
 
 

@@ -67,7 +67,7 @@ TEST(ReleaseList, NamesWhatADefinitionNeeds) {
                             .config = R"({"url": "u", "dead_letter_overflow": "x", "y": 1})"};
   EXPECT_EQ(Release(version_0_3).lacks(hook),
             (UpgradeLines{"this value of dead_letter_overflow", "the setting y"}));
-  const rule::Action fallback{.name = "republish", .params = R"({"escape_json": true})"};
+  const rule::Action fallback{.name = "republish", .params = R"({"topic": "t", "escape_json": true})"};
   const rule::Rule one{.sql = "SELECT spb_decode(payload), 'spb_encode(' FROM t",
                        .actions = {{.name = "do_nothing", .fallbacks = {fallback}}}};
   EXPECT_EQ(Release(version_0_2).lacks(one),
