@@ -116,9 +116,10 @@ class BatchWriter {
 class DatabaseDestination final : public Destination {
  public:
   DatabaseDestination(const Setup& setup, const rule::DatabaseKind& kind, std::unique_ptr<PemFiles> files,
-                      std::unique_ptr<db::Pool> pool)
+                      std::unique_ptr<db::Pool> pool, BatchObserver observer)
       : host_(setup.host),
         kind_(kind),
+        observer_(std::move(observer)),
         files_(std::move(files)),
         health_(*host_, Duration(setup.config["health_check_interval"].integer()),
                 [this](Tested done) { test(std::move(done)); }),
@@ -135,6 +136,7 @@ class DatabaseDestination final : public Destination {
   }
 
   void write(BatchPtr batch, Written done) override {
+    if (observer_) observer_(*batch);
     queued_.emplace_back(std::move(batch), std::move(done));
     start_writes();
   }
@@ -198,6 +200,7 @@ class DatabaseDestination final : public Destination {
 
   const std::shared_ptr<Host> host_;
   const rule::DatabaseKind& kind_;
+  const BatchObserver observer_;
   const std::unique_ptr<PemFiles> files_;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
   HealthCheck health_;
@@ -245,8 +248,8 @@ db::Options database_options(const rule::Value& config, const rule::DatabaseKind
   return options;
 }
 
-Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKind& kind,
-                                     db::Options options) {
+Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKind& kind, db::Options options,
+                                     BatchObserver observer) {
   const auto driver = db::load_driver(options.name, kind.type);
   if (!driver) return db::error_of(driver);
   auto files = std::make_unique<PemFiles>();
@@ -254,7 +257,8 @@ Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKin
   if (!context) return db::error_of(context);
   return std::make_shared<DatabaseDestination>(
       setup, kind, std::move(files),
-      std::make_unique<db::Pool>(**driver, std::move(options), *context, setup.host->log()));
+      std::make_unique<db::Pool>(**driver, std::move(options), *context, setup.host->log()),
+      std::move(observer));
 }
 
 }  // namespace meshmq::sinks

@@ -9,7 +9,10 @@ namespace meshmq::sinks {
 
 /// From a config with rule::database_params().
 db::Options database_options(const rule::Value& config, const rule::DatabaseKind& kind);
+/// Sees each batch before it is written.
+using BatchObserver = std::function<void(const Batch&)>;
 /// `kind` must outlive the destination.
-Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKind& kind, db::Options options);
+Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKind& kind, db::Options options,
+                                     BatchObserver observer = {});
 
 }  // namespace meshmq::sinks

@@ -4,13 +4,13 @@
 
 #include <map>
 #include "db/driver.hpp"
+#include "destinations/mongo/driver_document.hpp"
 #include "destinations/mongo/driver_stream.hpp"
 
 namespace meshmq::db {
 
 namespace {
 
-using Document = Owned<_bson_t, bson_destroy>;  // bson_t has an attribute that templates drop
 using Uri = Owned<mongoc_uri_t, mongoc_uri_destroy>;
 
 /// `scalars`: see Query::scalars_from.
@@ -91,25 +91,6 @@ struct Insert {
   Document document{};
   bool has_record_id = false;  ///< as its _id, which makes a repetition harmless
 };
-
-/// bson_new_from_json() would accept an array, and ignore what follows the first object.
-Result<Document> document_of(std::string_view json) {
-  constexpr std::size_t document_bytes_max = (16 << 20) - 64;
-  const std::size_t start = json.find_first_not_of(" \t\r\n");
-  if (start == json.npos || json[start] != '{') return fail(Errc::malformed, "expected a JSON object");
-  json = json.substr(0, json.find_last_not_of(std::string_view(" \t\r\n\0", 5)) + 1);
-  const Owned<bson_json_reader_t, bson_json_reader_destroy> reader(bson_json_data_reader_new(true, 0));
-  bson_json_data_reader_ingest(reader.get(), reinterpret_cast<const std::uint8_t*>(json.data()), json.size());
-  Document document(bson_new());
-  bson_error_t error{0, 0, "incomplete JSON"};
-  if (bson_json_reader_read(reader.get(), document.get(), &error) != 1)
-    return fail(Errc::malformed, error.message);
-  if (document->len > document_bytes_max) return fail(Errc::malformed, "it exceeds 16 MB");
-  const Document further(bson_new());
-  if (bson_json_reader_read(reader.get(), further.get(), &error) != 0)
-    return fail(Errc::malformed, "text follows the JSON object");
-  return document;
-}
 
 /// Rejects a row of which no document can be made.
 std::optional<Insert> insert_of(Write& row) {

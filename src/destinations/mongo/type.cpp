@@ -1,22 +1,14 @@
-// The settings and records of MongoDB.
+// The settings of MongoDB.
 
 #include <utility>
 #include <vector>
 
 #include "destinations/mongo/kind.hpp"
+#include "destinations/mongo/type_format.hpp"
 
 namespace meshmq::rule {
 
 namespace {
-
-Result<RecordFormatPtr> compile_mongo(const Value& params, const Value& /*config*/, Dialect dialect) {
-  const auto document = FieldTemplate::document(params["payload_tmpl"].text(), dialect, false);
-  if (!document.renders_json() && !document.source().is_placeholder())
-    return bad_param("payload_tmpl", "expected a JSON object, or a single placeholder");
-  std::vector<FieldTemplate> words = {
-      {params["collection"].text(), dialect}, document, {"${record_id}", dialect}};
-  return words_format(mongo_kind, std::move(words));
-}
 
 emqx5::Type mongo_connector_type() {
   using Form = emqx5::Field::Form;
@@ -48,7 +40,10 @@ ResourceType mongo_type() {
   const std::vector<Param> own = {
       {"database", string, "", "The database.", true},
       {"replica_set", string, "", "The name of the replica set, if the servers form one."},
-      {"auth_source", string, R"("admin")", "The database that defines the user."}};
+      {"auth_source", string, R"("admin")", "The database that defines the user."},
+      {"native_dates", boolean, "false", "Store the results of mongo_date() as dates instead of text."},
+      {"literal_payloads", boolean, "false",
+       "Do not read the values of placeholders as Extended JSON, except $date."}};
   const ActionType action{
       .name = "data_to_mongo",
       .title = "Data to MongoDB",

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "rule/actions/json_template.hpp"
 #include "rule/sql/json.hpp"
 #include "rule/sql/limits.hpp"
 
@@ -14,20 +15,6 @@ namespace {
 bool is_unreserved(char c) {
   const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
   return letter || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.' || c == '~';
-}
-
-/// For each segment, whether it begins inside a JSON string.
-std::vector<bool> json_string_states(const Template& text) {
-  std::vector<bool> states;
-  bool inside = false;
-  for (const Template::Segment& segment : text.segments()) {
-    states.push_back(inside);
-    for (std::size_t i = 0; !segment.placeholder && i < segment.text.size(); ++i) {
-      if (segment.text[i] == '"') inside = !inside;
-      if (segment.text[i] == '\\') ++i;
-    }
-  }
-  return states;
 }
 
 }  // namespace

@@ -279,10 +279,10 @@ void RecordValues::keep(const Value& columns, const RecordWriter& record, std::s
   const std::size_t completeness = out.size();
   out.push_back(1);
   KeptWriter writer(out, record.encoded());
-  // JSON cannot hold binary values or missing ones.
+  // JSON cannot hold binary values or missing ones, and MongoDB's Extended JSON would not read back.
   const std::string_view json = record.all_columns();
   if (!json.empty() && json.find("\xEF\xBF\xBD") == std::string_view::npos &&
-      json.find("undefined") == std::string_view::npos) {
+      json.find("undefined") == std::string_view::npos && json.find("{\"$") == std::string_view::npos) {
     writer.all_columns(json);
   } else {
     const std::size_t limit = needs_all_ || !json.empty() ? SIZE_MAX : completeness + column_bytes_max;
