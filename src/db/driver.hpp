@@ -2,7 +2,7 @@
 // The boundary between a node and the driver of a database, which may be a library of its own.
 //
 // A driver is written as if it blocked, but waits only through its Network. So each wait ends at the query's
-// deadline, or at once when the node stops. A driver links nothing of the node.
+// deadline, or at once when the node stops. Only a sink's write can outlast its deadline. A driver links nothing of the node.
 
 #include <algorithm>
 #include <cstdint>
@@ -99,6 +99,8 @@ class Network {
  public:
   using Step = std::function<Result<void>()>;
   using Attempt = std::function<Result<void>(const Server&, const std::string& address)>;
+  /// See Connection::keep_waiting().
+  using KeepWaiting = std::function<bool(Network& side, unsigned round)>;
 
   virtual ~Network() = default;
   /// Waits for poll()'s `events`. Fails with Errc::timed_out.
@@ -106,6 +108,10 @@ class Network {
   virtual Duration time_left() const = 0;
   /// Runs `step` with an earlier deadline.
   virtual Result<void> within(Duration limit, const Step& step) = 0;
+  /// Runs `step` with a new deadline. After that, time_left() is zero, but waits outside within() continue for as long as `keep_waiting` agrees.
+  virtual Result<void> awaiting(Duration timeout, KeepWaiting keep_waiting, const Step& step) = 0;
+  /// For a call that cannot be interrupted. Its thread is left behind at the deadline, so it must own its data.
+  virtual Result<void> detached(std::function<void()> call) = 0;
   /// Tries the addresses of the servers in order until one succeeds, each with its share of the time.
   virtual Result<void> first_of(std::span<const Server> servers, const Attempt& attempt) = 0;
   virtual Result<std::unique_ptr<Stream>> dial(const Server& server, const std::string& address) = 0;
@@ -134,7 +140,13 @@ class Connection {
   /// Writes the rows in order, and sets the state of those whose outcome it knows, also when it fails.
   /// Errc::invalid_argument: one of the rows that are still pending is bad, so the caller tries fewer.
   /// Errc::refused: one of them may be, and the connection can still be used to find out.
-  virtual Result<void> write(std::span<Write> /*rows*/) { return fail(Errc::unsupported, "not a sink"); }
+  /// Each call has its own timeout, and may succeed with only some of the rows.
+  Result<void> write(std::span<Write> rows) {
+    auto done = network_.awaiting(options_.timeout, std::bind_front(&Connection::keep_waiting, this),
+                                  [&] { return write_rows(rows); });
+    if (!done && is_overdue()) done.error().code = Errc::timed_out;
+    return done;
+  }
   /// After a deadlock: the next write waits for those of other nodes, if the server can arrange that.
   virtual void serialize_next_write() {}
   /// Has the server check a statement of a sink without running it.
@@ -145,6 +157,11 @@ class Connection {
   virtual Result<bool> accepts(const std::string& /*dn*/, const std::string& /*password*/) { return false; }
 
  protected:
+  virtual Result<void> write_rows(std::span<Write> /*rows*/) { return fail(Errc::unsupported, "not a sink"); }
+  /// Called each time a write has waited for another timeout, from round 0 on. Repeating a write that still runs would store it twice, so the driver cancels it or asks the server about it, through `side`. Returns whether an outcome is still to be expected. Under Network::watch(), it runs on that thread.
+  virtual bool keep_waiting(Network& /*side*/, unsigned /*round*/) const { return false; }
+  bool is_overdue() const { return network_.time_left() == Duration(0); }
+
   const Options& options() const { return options_; }
   Network& network() const { return network_; }
 

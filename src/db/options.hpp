@@ -41,6 +41,7 @@ struct MongoOptions {
   Duration connect_timeout{};
   Duration heartbeat{};
   Duration local_threshold{};
+  std::string write_concern{};
 };
 
 struct Options {

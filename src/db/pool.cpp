@@ -63,6 +63,7 @@ void Pool::serve() {
     sockets.set_deadline({});
     if (cached.generation != generation_) cached.connection.reset();
     sockets.set_deadline(Sockets::Clock::now() + options_.timeout);
+    sockets.on_overdue(job->overdue);
     const bool reused = cached.connection != nullptr;
     auto result = perform(*job, cached, sockets);
     if (reused && !cached.connection && sockets.time_left() > Duration(0))

@@ -22,6 +22,8 @@ class Pool {
   struct Job {
     std::function<Result<void>(Connection&)> work;
     std::function<void(const Result<void>&)> done;
+    /// Called repeatedly, on any thread, while a write is awaited beyond its timeout.
+    std::function<void()> overdue{};
   };
 
   /// `tls` is nullptr for plain connections. Each job gets `options.timeout` from when it begins.

@@ -60,7 +60,7 @@ class RedisConnection final : public Connection {
     return {};
   }
 
-  Result<void> write(std::span<Write> rows) override {
+  Result<void> write_rows(std::span<Write> rows) override {
     std::map<std::string, std::pair<Server, std::vector<Write*>>> by_server;
     const Server* last = nullptr;
     std::vector<Write*>* share = nullptr;
@@ -77,6 +77,23 @@ class RedisConnection final : public Connection {
   }
 
  private:
+  /// Redis runs one command at a time, so it is still busy with the write, or with something before it, for as long as it does not answer a new connection. With other servers to turn to, failover comes first.
+  bool keep_waiting(Network& side, unsigned /*round*/) const override {
+    if (is_cluster() || !options().group.empty() || options().servers.size() > 1) return false;
+    bool is_busy = false;
+    const auto answered =
+        side.first_of({&home_, 1}, [&](const Server& server, const std::string& address) -> Result<void> {
+          auto stream = side.dial(server, address);
+          if (!stream) return error_of(stream);
+          RespClient probe(std::move(*stream));
+          const auto reply = log_in(probe).and_then([&](const Reply&) { return probe.demand({"PING"}); });
+          is_busy =
+              !reply && (reply.error().code == Errc::timed_out || reply.error().message.starts_with("BUSY"));
+          return reply.map([](const Reply&) {});
+        });
+    return !answered && is_busy;
+  }
+
   bool is_cluster() const { return options().type == "cluster"; }
   bool is_redirect(const Reply& reply) const {
     return is_cluster() && (reply.is_error("MOVED ") || reply.is_error("ASK "));
@@ -157,6 +174,8 @@ class RedisConnection final : public Connection {
     RespClient client(std::move(*stream));
     auto reply = log_in(client);
     if (reply && options().database != "0") reply = client.demand({"SELECT", options().database});
+    // The kernel accepts connections for a server that hangs, which would later run every repetition.
+    if (reply && options().user == "sink" && options().password.empty()) reply = client.call({"PING"});
     if (!reply) return error_of(reply);
     clients_.insert_or_assign(server.text(), std::move(client));
     return {};

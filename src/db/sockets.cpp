@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <future>
 #include <system_error>
 #include <thread>
 
@@ -188,39 +187,81 @@ Duration Sockets::share(std::size_t candidates) const {
                          : std::min(time_left() / static_cast<int>(candidates), before_the_next_max);
 }
 
-Result<void> Sockets::wait(int descriptor, short events) {
-  for (Duration left = time_left(); left > Duration(0); left = time_left()) {
+bool Sockets::poll_until(int descriptor, short events, Clock::time_point end) {
+  for (auto now = Clock::now(); now < end && !stopped_; now = Clock::now()) {
     pollfd watched[] = {{descriptor, events, 0}, {stop_.descriptor(), POLLIN, 0}};
-    if (::poll(watched, 2, static_cast<int>(left.count())) <= 0) continue;
+    if (::poll(watched, 2, static_cast<int>(std::chrono::ceil<Duration>(end - now).count())) <= 0) continue;
     stopped_ = watched[1].revents != 0;
-    if (!stopped_) return {};
+    return !stopped_;
+  }
+  return false;
+}
+
+bool Sockets::expects_outcome() {
+  // Enough to log in to a distant server, without delaying a failover for long.
+  const Duration inquiry_time = std::clamp(overtime_.timeout, Duration(3000), Duration(10'000));
+  if (report_overdue_) report_overdue_();
+  Sockets side = *this;
+  side.overtime_ = {};
+  side.deadline_ = Clock::now() + inquiry_time;
+  return overtime_.keep_waiting(side, overtime_.round++);
+}
+
+Result<void> Sockets::wait(int descriptor, short events) {
+  // The response to a write that has just ended may still be in transit.
+  constexpr Duration transit_time = std::chrono::seconds(1);
+  if (poll_until(descriptor, events, std::max(deadline_, overtime_.until))) return {};
+  while (overtime_.keep_waiting && !stopped_) {
+    const bool expected = expects_outcome();
+    if (poll_until(descriptor, events,
+                   Clock::now() + std::max(expected ? overtime_.timeout : Duration(0), transit_time))) {
+      overtime_.until = Clock::now() + overtime_.timeout;
+      return {};
+    }
+    if (!expected) overtime_ = {};
   }
   return fail(Errc::timed_out, "timed out");
 }
 
 Result<void> Sockets::within(Duration limit, const Step& step) {
   const Clock::time_point whole = deadline_;
+  Overtime suspended = std::exchange(overtime_, {});
   deadline_ = std::min(whole, Clock::now() + limit);
   auto result = step();
   deadline_ = whole;
+  overtime_ = std::move(suspended);
   return result;
 }
 
-/// getaddrinfo() cannot be interrupted, so it gets a thread that may be left behind.
-Result<std::vector<std::string>> Sockets::resolve(const std::string& host) {
-  if (address_list(host, 0, AI_NUMERICHOST)) return std::vector{host};
+Result<void> Sockets::awaiting(Duration timeout, KeepWaiting keep_waiting, const Step& step) {
+  if (stopped_) return fail(Errc::timed_out, "timed out");
+  deadline_ = Clock::now() + timeout;
+  overtime_ = {std::move(keep_waiting), timeout};
+  auto result = step();
+  overtime_ = {};
+  return result;
+}
+
+Result<void> Sockets::detached(std::function<void()> call) {
   const auto done = std::make_shared<Event>();
   if (done->descriptor() < 0) return socket_error(errno);
-  const auto found = std::make_shared<std::promise<Result<std::vector<std::string>>>>();
-  auto addresses = found->get_future();
-  auto thread = os::start_thread("db-resolver", [host, done, found] {
-    found->set_value(addresses_of(host));
+  auto thread = os::start_thread("db-blocking", [own = std::move(call), done] {
+    own();
     done->raise();
   });
   if (!thread) return error_of(thread);
-  thread->detach();
-  if (!wait(done->descriptor(), POLLIN)) return fail(Errc::timed_out, "DNS lookup timed out");
-  return addresses.get();
+  auto ended = wait(done->descriptor(), POLLIN);
+  ended ? thread->join() : thread->detach();
+  return ended;
+}
+
+Result<std::vector<std::string>> Sockets::resolve(const std::string& host) {
+  if (address_list(host, 0, AI_NUMERICHOST)) return std::vector{host};
+  const auto found = std::make_shared<Result<std::vector<std::string>>>();
+  const auto done = detached([host, found] { *found = addresses_of(host); });
+  if (done) return *found;
+  return done.error().code == Errc::timed_out ? fail(Errc::timed_out, "DNS lookup timed out")
+                                              : error_of(done);
 }
 
 Result<void> Sockets::try_addresses(const Server& server, const Attempt& attempt) {

@@ -37,16 +37,30 @@ class Sockets final : public Network {
       : options_(options), tls_(tls), stop_(stop) {}
 
   void set_deadline(Clock::time_point deadline) { deadline_ = deadline; }
+  /// See Pool::Job::overdue.
+  void on_overdue(std::function<void()> report) { report_overdue_ = std::move(report); }
 
   Result<void> wait(int descriptor, short events) override;
   Duration time_left() const override;
   Result<void> within(Duration limit, const Step& step) override;
+  Result<void> awaiting(Duration timeout, KeepWaiting keep_waiting, const Step& step) override;
+  Result<void> detached(std::function<void()> call) override;
   Result<void> first_of(std::span<const Server> servers, const Attempt& attempt) override;
   Result<std::unique_ptr<Stream>> dial(const Server& server, const std::string& address) override;
   std::shared_ptr<void> watch(int descriptor) override;
   void keep_alive(int descriptor) override;
 
  private:
+  /// The state of awaiting().
+  struct Overtime {
+    KeepWaiting keep_waiting{};
+    Duration timeout{};
+    Clock::time_point until{};
+    unsigned round = 0;
+  };
+
+  bool poll_until(int descriptor, short events, Clock::time_point end);
+  bool expects_outcome();
   Result<std::vector<std::string>> resolve(const std::string& host);
   Result<void> try_addresses(const Server& server, const Attempt& attempt);
   Duration share(std::size_t candidates) const;
@@ -55,6 +69,8 @@ class Sockets final : public Network {
   const tls::Context* tls_;
   const Event& stop_;
   Clock::time_point deadline_;
+  Overtime overtime_;
+  std::function<void()> report_overdue_;
   bool stopped_ = false;
 };
 

@@ -19,6 +19,7 @@
 #include "sinks/health_check.hpp"
 #include "sinks/narrowing.hpp"
 #include "sinks/rejection.hpp"
+#include "sinks/write_size.hpp"
 #include "tls/context.hpp"
 
 namespace meshmq::sinks {
@@ -28,8 +29,8 @@ namespace {
 /// One batch on a thread of the pool. A second run, on a new connection, continues where the first ended.
 class BatchWriter {
  public:
-  BatchWriter(BatchPtr batch, const rule::DatabaseKind& kind, Narrowing narrowing)
-      : batch_(std::move(batch)), narrowing_(narrowing) {
+  BatchWriter(BatchPtr batch, const rule::DatabaseKind& kind, WriteSize& size)
+      : batch_(std::move(batch)), size_(size) {
     result.outcomes.assign(batch_->records.size(), rule::Outcome::retry);
     rows_.reserve(batch_->records.size());
     for (std::size_t i = 0; i < batch_->records.size(); ++i) {
@@ -45,10 +46,16 @@ class BatchWriter {
   }
 
   Result<void> run(db::Connection& connection) {
+    // No write begins after this time, so that a slow server's progress is committed.
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(20);
     while (first_ < rows_.size()) {
-      const auto rows = std::span(rows_).subspan(first_, narrowing_.next(rows_.size() - first_));
-      if (serialized || deadlocked) connection.serialize_next_write();
-      auto done = connection.write(rows);
+      if (std::chrono::steady_clock::now() > end) {
+        result.error = "the server is too slow for a whole batch; lower batch_size";
+        break;
+      }
+      const auto rows =
+          std::span(rows_).subspan(first_, std::min(size_.limit(), narrowing_.next(rows_.size() - first_)));
+      auto done = write(connection, rows);
       if (done) narrowing_.succeeded();
       const bool continues = done || narrow(rows, done.error());
       settle(rows);
@@ -69,6 +76,18 @@ class BatchWriter {
   bool deadlocked = false;
 
  private:
+  static bool is_settled(const db::Write& row) { return row.state != db::Write::State::pending; }
+
+  Result<void> write(db::Connection& connection, std::span<db::Write> rows) {
+    if (serialized || deadlocked) connection.serialize_next_write();
+    const auto began = std::chrono::steady_clock::now();
+    auto done = connection.write(rows);
+    const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
+    if (done) size_.written(static_cast<std::size_t>(std::ranges::count_if(rows, is_settled)), time);
+    if (!done && done.error().code == Errc::timed_out) size_.timed_out(rows.size());
+    return done;
+  }
+
   /// Whether to continue after this error.
   bool narrow(std::span<db::Write> rows, const Error& error) {
     deadlocked = deadlocked || error.code == db::deadlock;
@@ -94,7 +113,6 @@ class BatchWriter {
 
   /// Moves the rows that are no longer pending to the front, and past them.
   void settle(std::span<db::Write> rows) {
-    const auto is_settled = [](const db::Write& row) { return row.state != db::Write::State::pending; };
     if (!std::is_partitioned(rows.begin(), rows.end(), is_settled))
       std::stable_partition(rows.begin(), rows.end(), is_settled);
     for (const db::Write& row : rows) {
@@ -107,6 +125,7 @@ class BatchWriter {
   }
 
   const BatchPtr batch_;
+  WriteSize& size_;
   Narrowing narrowing_;
   std::vector<db::Write> rows_;
   std::size_t first_ = 0;  ///< the rows before it are settled
@@ -123,6 +142,7 @@ class DatabaseDestination final : public Destination {
         files_(std::move(files)),
         health_(*host_, Duration(setup.config["health_check_interval"].integer()),
                 [this](Tested done) { test(std::move(done)); }),
+        write_size_(pool->options().timeout),
         pool_(std::move(pool)) {}
 
   void start() override { health_.start(); }
@@ -151,14 +171,13 @@ class DatabaseDestination final : public Destination {
   }
 
   void start_write(BatchPtr batch, Written done) {
-    const std::size_t count = batch->records.size();
-    const auto writer = std::make_shared<BatchWriter>(std::move(batch), kind_, first_attempt_);
+    const auto writer = std::make_shared<BatchWriter>(std::move(batch), kind_, write_size_);
     writer->serialized = is_serialized();
     ++writing_;
     submit([writer](db::Connection& connection) { return writer->run(connection); },
-           [this, writer, count, written = std::move(done)](const Result<void>& result) {
+           [this, writer, written = std::move(done)](const Result<void>& result) {
              --writing_;
-             note(result, count);
+             note(result);
              if (writer->deadlocked)
                serialized_until_ = std::chrono::steady_clock::now() + std::chrono::minutes(10);
              if (!result) writer->note_error(result.error());
@@ -178,7 +197,14 @@ class DatabaseDestination final : public Destination {
           waiting_.extract(id).mapped()(result.map_error([this](const Error& e) { return explain(e); }));
       });
     };
-    pool_->submit(id, {std::move(work), finish});
+    const auto overdue = [this, &io = host_->io(), alive = std::weak_ptr(alive_)] {
+      boost::asio::post(io, [this, alive] {
+        if (!alive.expired())
+          health_.unreachable(
+              explain({Errc::timed_out, "a write timed out; waiting for its outcome"}).message);
+      });
+    };
+    pool_->submit(id, {std::move(work), finish, overdue});
   }
 
   Error explain(const Error& error) const {
@@ -188,11 +214,7 @@ class DatabaseDestination final : public Destination {
     return {error.code, std::move(text)};
   }
 
-  void note(const Result<void>& result, std::size_t count) {
-    // A transaction that is too large for the timeout would otherwise be repeated forever.
-    if (!result && result.error().code == Errc::timed_out)
-      first_attempt_.refused(first_attempt_.next(count) / 4);
-    if (result) first_attempt_.succeeded();
+  void note(const Result<void>& result) {
     result || result.error().code == Errc::refused || result.error().code == db::deadlock
         ? health_.answered()
         : health_.unreachable(result.error().message);
@@ -204,7 +226,7 @@ class DatabaseDestination final : public Destination {
   const std::unique_ptr<PemFiles> files_;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
   HealthCheck health_;
-  Narrowing first_attempt_;
+  WriteSize write_size_;
   std::deque<std::pair<BatchPtr, Written>> queued_;
   std::size_t writing_ = 0;
   std::chrono::steady_clock::time_point serialized_until_{};

@@ -79,7 +79,7 @@ class KafkaConnection final : public Connection {
   }
 
   /// The producer borrows the rows. It is destroyed after any failure that leaves one unreported.
-  Result<void> write(std::span<Write> rows) override {
+  Result<void> write_rows(std::span<Write> rows) override {
     static_cast<void>(take_events());
     last_error_.clear();
     outcome_ = {};
@@ -98,6 +98,12 @@ class KafkaConnection final : public Connection {
 
  private:
   using Event = Owned<rd_kafka_event_t, rd_kafka_event_destroy>;
+
+  /// Withdraws what has not been sent, and awaits the requests in flight: the broker would not recognize their repetition by a new producer.
+  bool keep_waiting(Network& /*side*/, unsigned round) const override {
+    rd_kafka_purge(producer_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING);
+    return round < 2;
+  }
 
   std::vector<std::pair<std::string, std::string>> properties() const {
     std::string servers;
@@ -209,6 +215,9 @@ class KafkaConnection final : public Connection {
     --outstanding_;
     if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
       static_cast<Write*>(message._private)->state = Write::State::written;
+    } else if (message.err == RD_KAFKA_RESP_ERR__PURGE_QUEUE) {
+      outcome_ = fail(Errc::timed_out, std::string("topic ") + rd_kafka_topic_name(message.rkt) + ": " +
+                                           timeout().value().message);
     } else if (outcome_ || !blames_record(message.err)) {
       outcome_ = fail(
           blames_record(message.err) ? Errc::invalid_argument : Errc::refused,

@@ -2,7 +2,9 @@
 
 #include <mongoc/mongoc.h>
 
+#include <charconv>
 #include <map>
+
 #include "db/driver.hpp"
 #include "destinations/mongo/driver_document.hpp"
 #include "destinations/mongo/driver_stream.hpp"
@@ -11,6 +13,8 @@ namespace meshmq::db {
 
 namespace {
 
+using Cursor = Owned<mongoc_cursor_t, mongoc_cursor_destroy>;
+using Session = Owned<mongoc_client_session_t, mongoc_client_session_destroy>;
 using Uri = Owned<mongoc_uri_t, mongoc_uri_destroy>;
 
 /// `scalars`: see Query::scalars_from.
@@ -127,6 +131,30 @@ bool blames_document(std::int64_t code) {
   return code == 2 || code == 52 || code == 53 || code == 121 || code == 11000 || code == 16755;
 }
 
+/// ShutdownInProgress, PrimarySteppedDown, NotWritablePrimary and their like.
+bool is_election(std::int64_t code) {
+  return code == 91 || code == 189 || code == 10107 || code == 11600 || code == 11602 || code == 13435 ||
+         code == 13436;
+}
+
+bool is_refusal(const bson_error_t& error) {
+  return error.domain == MONGOC_ERROR_QUERY && !is_election(error.code);
+}
+
+Document insert_options(const std::string& concern) {
+  std::int32_t members = 0;
+  std::from_chars(concern.data(), concern.data() + concern.size(), members);
+  const Document w(members > 0 ? BCON_NEW("w", BCON_INT32(members)) : BCON_NEW("w", "majority"));
+  return Document(BCON_NEW("validate", BCON_BOOL(false), "writeConcern", BCON_DOCUMENT(w.get())));
+}
+
+/// The server moves _id to the front.
+Document without_id(const bson_t* document) {
+  Document rest(bson_new());
+  bson_copy_to_excluding_noinit(document, rest.get(), "_id", nullptr);
+  return rest;
+}
+
 class MongoConnection final : public Connection {
  public:
   using Connection::Connection;
@@ -135,7 +163,7 @@ class MongoConnection final : public Connection {
     const Uri uri = uri_of(options());
     if (uri) client_.reset(mongoc_client_new_from_uri(uri.get()));
     if (!client_) return fail(Errc::refused, options().key("server") + " is not a valid list of hosts");
-    const Duration share = options().type == "single" ? options().timeout : options().timeout / 4;
+    const Duration share = network().time_left() / (options().type == "single" ? 1 : 4);
     transport_.greeting_time = std::min(share, options().mongo.connect_timeout);
     mongoc_client_set_stream_initiator(client_.get(), MongoStream::dial, &transport_);
     return ping();
@@ -157,7 +185,7 @@ class MongoConnection final : public Connection {
         mongoc_client_get_collection(client_.get(), options().database.c_str(), query.text.c_str()));
     // The server would run an abandoned query to its end.
     const Document limit(BCON_NEW("maxTimeMS", BCON_INT64(network().time_left().count() + 1)));
-    const Owned<mongoc_cursor_t, mongoc_cursor_destroy> cursor(
+    const Cursor cursor(
         mongoc_collection_find_with_opts(collection.get(), selector->get(), limit.get(), nullptr));
     Rows rows;
     for (const bson_t* document = nullptr; mongoc_cursor_next(cursor.get(), &document);)
@@ -168,7 +196,7 @@ class MongoConnection final : public Connection {
     return failure(error);
   }
 
-  Result<void> write(std::span<Write> rows) override {
+  Result<void> write_rows(std::span<Write> rows) override {
     transport_.last_error.clear();
     std::map<std::string_view, std::vector<Insert>> by_collection;
     for (Write& row : rows) {
@@ -177,6 +205,7 @@ class MongoConnection final : public Connection {
     }
     for (const auto& [name, inserts] : by_collection) {
       for (std::span rest(inserts); !rest.empty();) {
+        if (is_overdue()) return fail(Errc::timed_out, "timed out");
         const auto settled = insert_into(std::string(name), rest);
         if (!settled) return error_of(settled);
         rest = rest.subspan(*settled);
@@ -186,13 +215,59 @@ class MongoConnection final : public Connection {
   }
 
  private:
+  /// An insert that waits for its write concern has been applied, and cannot be taken back.
+  bool keep_waiting(Network& side, unsigned /*round*/) const override {
+    MongoConnection observer(options(), side);
+    return session_id_ && observer.open() && observer.finds_operation_of(session_id_.get());
+  }
+
+  /// Users need no privilege to list their own operations.
+  bool finds_operation_of(const bson_t* session_id) {
+    const Document filter(bson_new());
+    if (bson_iter_t id; bson_iter_init_find(&id, session_id, "id"))
+      bson_append_iter(filter.get(), "lsid.id", -1, &id);
+    const Document stages(BCON_NEW("0", "{", "$currentOp", "{", "localOps", BCON_BOOL(true), "}", "}", "1",
+                                   "{", "$match", BCON_DOCUMENT(filter.get()), "}"));
+    const Owned<mongoc_database_t, mongoc_database_destroy> admin(
+        mongoc_client_get_database(client_.get(), "admin"));
+    const Cursor cursor(mongoc_database_aggregate(admin.get(), stages.get(), nullptr, nullptr));
+    const bson_t* operation = nullptr;
+    return mongoc_cursor_next(cursor.get(), &operation);
+  }
+
+  /// Whether a duplicate key is that of the same document, from an attempt whose response was lost.
+  Result<bool> is_repetition(mongoc_collection_t* collection, const Insert& insert, std::string_view why) {
+    if (insert.has_record_id && why.substr(0, why.find("dup key")).ends_with("index: _id_ ")) return true;
+    const Document equals(bson_new());
+    if (bson_iter_t id; bson_iter_init_find(&id, insert.document.get(), "_id"))
+      bson_append_iter(equals.get(), "$eq", -1, &id);
+    const Document selector(BCON_NEW("_id", BCON_DOCUMENT(equals.get())));
+    const Cursor cursor(mongoc_collection_find_with_opts(collection, selector.get(), nullptr, nullptr));
+    if (const bson_t* stored = nullptr; mongoc_cursor_next(cursor.get(), &stored))
+      return bson_equal(without_id(stored).get(), without_id(insert.document.get()).get());
+    // The user may lack the permission to read.
+    bson_error_t error;
+    if (!mongoc_cursor_error(cursor.get(), &error) || is_refusal(error)) return false;
+    return failure(error);
+  }
+
+  /// The session identifies an insert in the server's list of operations.
+  Session begin_session(bson_t* command_options) {
+    bson_error_t error;
+    Session session(mongoc_client_start_session(client_.get(), nullptr, &error));
+    const bool used = session && mongoc_client_session_append(session.get(), command_options, &error);
+    session_id_.reset(used ? bson_copy(mongoc_client_session_get_lsid(session.get())) : nullptr);
+    return session;
+  }
+
   /// The server stops at the first document that it refuses. Returns how many have an outcome.
   Result<std::size_t> insert_into(const std::string& name, std::span<const Insert> inserts) {
     const Owned<mongoc_collection_t, mongoc_collection_destroy> collection(
         mongoc_client_get_collection(client_.get(), options().database.c_str(), name.c_str()));
     std::vector<const _bson_t*> documents;
     for (const Insert& insert : inserts) documents.push_back(insert.document.get());
-    const Document how(BCON_NEW("validate", BCON_BOOL(false), "writeConcern", "{", "w", "majority", "}"));
+    const Document how = insert_options(options().mongo.write_concern);
+    const Session session = begin_session(how.get());
     bson_t reply;
     bson_error_t error;
     const bool done = mongoc_collection_insert_many(collection.get(), documents.data(), documents.size(),
@@ -201,17 +276,18 @@ class MongoConnection final : public Connection {
     const auto code = number_at(reply, "writeErrors.0.code");
     const bool is_durable = !number_at(reply, "writeConcernErrors.0.code");
     bson_destroy(&reply);
-    if (!done && (!code || !is_durable || count >= inserts.size()))
-      return error.domain == MONGOC_ERROR_QUERY ? fail(Errc::refused, error.message) : failure(error);
+    if (!done && (!code || is_election(*code) || !is_durable || count >= inserts.size()))
+      return is_refusal(error) ? fail(Errc::refused, error.message) : failure(error);
     for (const Insert& insert : done ? inserts : inserts.first(count))
       insert.row->state = Write::State::written;
     if (done) return inserts.size();
     if (!blames_document(code.value_or(0))) return fail(Errc::refused, error.message);
-    const std::string_view text = error.message;
-    const bool repeated =
-        inserts[count].has_record_id && text.substr(0, text.find("dup key")).ends_with("index: _id_ ");
-    repeated ? void(inserts[count].row->state = Write::State::written)
-             : inserts[count].row->reject(error.message);
+    const auto repeated = code == MONGOC_ERROR_DUPLICATE_KEY
+                              ? is_repetition(collection.get(), inserts[count], error.message)
+                              : false;
+    if (!repeated) return error_of(repeated);
+    *repeated ? void(inserts[count].row->state = Write::State::written)
+              : inserts[count].row->reject(error.message);
     return count + 1;
   }
 
@@ -220,6 +296,7 @@ class MongoConnection final : public Connection {
     return fail(Errc::unreachable, error.message + (cause.empty() ? "" : " (" + cause + ")"));
   }
 
+  Document session_id_;  ///< of the last insert; null if the server has no sessions
   MongoTransport transport_{network()};
   Owned<mongoc_client_t, mongoc_client_destroy> client_;
 };

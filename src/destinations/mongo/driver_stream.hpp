@@ -79,15 +79,15 @@ class MongoStream : public mongoc_stream_t {
   /// The library reads greetings with a timeout of 0.
   ssize_t receive(std::span<char> into, size_t bytes_min, int32_t timeout) {
     size_t filled = 0;
-    const Duration limit = timeout == 0 ? transport_.greeting_time : transport_.network.time_left();
-    const auto done = transport_.network.within(limit, [&]() -> Result<void> {
+    const auto fill = [&]() -> Result<void> {
       while (filled < std::max<size_t>(bytes_min, 1)) {
         const auto count = stream_->read(into.subspan(filled));
         if (!count) return error_of(count);
         filled += *count;
       }
       return {};
-    });
+    };
+    const auto done = timeout == 0 ? transport_.network.within(transport_.greeting_time, fill) : fill();
     return count_or_error(done, filled);
   }
 

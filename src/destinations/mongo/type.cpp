@@ -41,6 +41,10 @@ ResourceType mongo_type() {
       {"database", string, "", "The database.", true},
       {"replica_set", string, "", "The name of the replica set, if the servers form one."},
       {"auth_source", string, R"("admin")", "The database that defines the user."},
+      {.name = "write_concern",
+       .default_json = R"("majority")",
+       .description = "How many members must have a document before it counts as written.",
+       .choices = {"majority", "1", "2", "3", "4", "5", "6", "7"}},
       {"native_dates", boolean, "false", "Store the results of mongo_date() as dates instead of text."},
       {"literal_payloads", boolean, "false",
        "Do not read the values of placeholders as Extended JSON, except $date."}};

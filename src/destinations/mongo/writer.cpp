@@ -71,7 +71,8 @@ Result<DestinationPtr> make_mongo_destination(const Setup& setup) {
   options.mongo = {.auth_source = std::string(setup.config["auth_source"].text()),
                    .connect_timeout = options.timeout,
                    .heartbeat = std::chrono::seconds(10),
-                   .local_threshold = Duration(15)};
+                   .local_threshold = Duration(15),
+                   .write_concern = std::string(setup.config["write_concern"].text())};
   return make_database(setup, rule::mongo_kind, std::move(options), MongoAdvice(setup));
 }
 

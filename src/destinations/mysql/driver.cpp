@@ -165,6 +165,16 @@ MYSQL_BIND bound_value(const std::optional<std::string_view>& value, bool is_bit
   return bind;
 }
 
+bool is_connection_limit(unsigned code) {
+  return code == ER_CON_COUNT_ERROR || code == ER_TOO_MANY_USER_CONNECTIONS || code == ER_USER_LIMIT_REACHED;
+}
+
+struct MysqlSession {
+  Server server{};
+  std::string address{};
+  unsigned long id = 0;
+};
+
 class MysqlConnection final : public Connection {
  public:
   using Connection::Connection;
@@ -198,7 +208,7 @@ class MysqlConnection final : public Connection {
       if (mysql_stmt_next_result(*statement) > 0) return statement_error(*statement);
     }
     // A function that the server's time limit interrupts returns a wrong value instead of an error.
-    if (network().time_left() == Duration(0)) return fail(Errc::timed_out, "timed out");
+    if (is_overdue()) return fail(Errc::timed_out, "timed out");
     return rows;
   }
 
@@ -212,7 +222,7 @@ class MysqlConnection final : public Connection {
     return prepared(statement).map([](MYSQL_STMT*) {});
   }
 
-  Result<void> write(std::span<Write> rows) override {
+  Result<void> write_rows(std::span<Write> rows) override {
     const auto watch = watch_tls();
     if (packet_bytes_max_ == 0 && !read_settings()) return connection_error();
     // A table may be altered at any time.
@@ -231,6 +241,24 @@ class MysqlConnection final : public Connection {
   }
 
  private:
+  /// KILL is not used: behind a load balancer, the same ID may be that of another server's session.
+  bool keep_waiting(Network& side, unsigned /*round*/) const override {
+    Network* const own = std::exchange(thread_network, &side);
+    const bool is_running = MysqlConnection(options(), side).finds_busy(session_);
+    thread_network = own;
+    return is_running;
+  }
+
+  bool finds_busy(const MysqlSession& other) {
+    if (!connect(other.server, other.address)) return is_connection_limit(mysql_errno(handle_.get()));
+    const auto watch = watch_tls();
+    return !pairs_of(
+                "select id, command from information_schema.processlist where command in ('Query', "
+                "'Prepare', 'Execute') and id <> connection_id() and id = " +
+                std::to_string(other.id))
+                .empty();
+  }
+
   /// A row that fails for its values is rolled back alone, so the transaction continues without it. After
   /// another error the rows before it are committed, because a table without transactions has them anyway.
   Result<void> write_groups(const std::vector<RowGroup>& groups) {
@@ -238,7 +266,7 @@ class MysqlConnection final : public Connection {
     Result<void> done;
     std::size_t count = 0;
     for (; count < groups.size(); ++count) {
-      done = execute(groups[count]);
+      done = is_overdue() ? fail(Errc::timed_out, "timed out") : execute(groups[count]);
       if (done) continue;
       if (done.error().code != Errc::invalid_argument || groups[count].rows.size() > 1 || reordered_) break;
       rejected.emplace_back(groups[count].rows[0], std::exchange(done, {}).error().message);
@@ -254,7 +282,8 @@ class MysqlConnection final : public Connection {
 
   /// Some errors roll back the whole transaction, and only the next answer tells.
   bool is_in_transaction(const Error& error) {
-    if (error.code != Errc::refused && error.code != Errc::invalid_argument) return false;
+    if (error.code != Errc::refused && error.code != Errc::invalid_argument && error.code != Errc::timed_out)
+      return false;
     return mysql_query(handle_.get(), "do 0") == 0 && (handle_->server_status & SERVER_STATUS_IN_TRANS) != 0;
   }
 
@@ -425,6 +454,7 @@ class MysqlConnection final : public Connection {
       return fail(Errc::refused,
                   "the server does not support TLS, which " + options().key("ssl") + " requires");
     network().keep_alive(mysql_get_socket(handle_.get()));
+    session_ = {server, address, mysql_thread_id(handle_.get())};
     return set_up_session();
   }
 
@@ -457,6 +487,7 @@ class MysqlConnection final : public Connection {
   std::chrono::steady_clock::time_point plans_expire_at_{};
   std::vector<MYSQL_BIND> binds_;
   std::vector<std::uint64_t> numbers_;
+  MysqlSession session_;
   bool reordered_ = false;  ///< group() has moved a row of this write
   bool strict_ = false;
   std::size_t packet_bytes_max_ = 0;

@@ -109,7 +109,7 @@ class PgsqlConnection final : public Connection {
     return formats_of(statement).map([](const Formats*) {});
   }
 
-  Result<void> write(std::span<Write> rows) override {
+  Result<void> write_rows(std::span<Write> rows) override {
     const bool had_formats = !formats_.empty();
     auto done = write_transaction(rows);
     // A column may have changed to or from bytea since its statement was described.
@@ -124,6 +124,36 @@ class PgsqlConnection final : public Connection {
 
   /// Of a statement's parameters; 1 is binary, for bytea.
   using Formats = std::vector<int>;
+
+  /// Cancelling a commit would only end its wait for a synchronous standby, so a commit is awaited. The limit is for a proxy that has lost the response.
+  bool keep_waiting(Network& side, unsigned round) const override {
+    if (is_committing() && options().timeout * round < std::chrono::hours(1) && server_responds(side))
+      return true;
+    const std::shared_ptr<PGcancel> request(PQgetCancel(handle_.get()), PQfreeCancel);
+    const auto sent = side.detached([request] {
+      char error[256];
+      PQcancel(request.get(), error, sizeof error);
+    });
+    return sent && round == 0;
+  }
+
+  bool is_committing() const { return unanswered_ == 0; }
+
+  /// Ends at the server's first byte, so it does not wait for a free connection.
+  bool server_responds(Network& side) const {
+    const Owned<PGconn, PQfinish> probe(start(server_, address_));
+    auto state = PQstatus(probe.get()) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
+    while (state == PGRES_POLLING_WRITING && side.wait(PQsocket(probe.get()), POLLOUT))
+      state = PQconnectPoll(probe.get());
+    return state == PGRES_POLLING_READING && side.wait(PQsocket(probe.get()), POLLIN);
+  }
+
+  /// A cancel request may reach the commit, which then succeeds with only a warning.
+  static void note_warning(void* self, const PGresult* notice) {
+    const char* const source = PQresultErrorField(notice, PG_DIAG_SOURCE_FUNCTION);
+    if (source != nullptr && std::string_view(source) == "SyncRepWaitForLSN")
+      static_cast<PgsqlConnection*>(self)->unreplicated_ = true;
+  }
 
   /// The server does not notice a closed connection while a query waits for a lock, so it gets the deadline.
   /// The setting lasts for this pipeline's transaction only, which suits PgBouncer too.
@@ -150,7 +180,14 @@ class PgsqlConnection final : public Connection {
       if (!repeats(i) && !send_parse(rows[i].statement)) return last_error();
       if (!send_row(*formats[i], rows[i])) return last_error();
     }
+    // The results then arrive before the commit, which tells keep_waiting() how far the server is.
+    if (PQsendFlushRequest(handle_.get()) == 0) return last_error();
+    return commit(rows);
+  }
+
+  Result<void> commit(std::span<Write> rows) {
     if (const auto done = sync(); !done) return error_of(done);
+    if (unreplicated_) return fail(Errc::unreachable, "no synchronous standby has confirmed the commit");
     for (Write& row : rows) {
       if (row.state == Write::State::pending) row.state = Write::State::written;
     }
@@ -159,6 +196,7 @@ class PgsqlConnection final : public Connection {
 
   /// Replaces the unnamed statement.
   bool send_parse(std::string_view text) {
+    ++unanswered_;
     return PQsendPrepare(handle_.get(), "", std::string(text).c_str(), 0, nullptr) != 0;
   }
 
@@ -166,6 +204,7 @@ class PgsqlConnection final : public Connection {
     if (const auto known = formats_.find(text); known != formats_.end()) return &known->second;
     if (!send_deadline() || !send_parse(text) || PQsendDescribePrepared(handle_.get(), "") == 0)
       return last_error();
+    ++unanswered_;
     const auto description = sync();
     if (!description) return error_of(description);
     Formats formats;
@@ -194,6 +233,7 @@ class PgsqlConnection final : public Connection {
       pointers_[i] = texts_[i].assign(*row.values[i]).c_str();
       lengths_[i] = static_cast<int>(texts_[i].size());
     }
+    ++unanswered_;
     return PQsendQueryPrepared(handle_.get(), "", static_cast<int>(count), pointers_.data(), lengths_.data(),
                                formats.data(), 0) != 0;
   }
@@ -209,6 +249,7 @@ class PgsqlConnection final : public Connection {
       if (!next) continue;
       const ExecStatusType status = PQresultStatus(next.get());
       if (status == PGRES_PIPELINE_SYNC) return last;
+      if (unanswered_ > 0) --unanswered_;
       if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT)
         return fail(Errc::unsupported, "COPY is not supported");
       if (last)
@@ -219,6 +260,7 @@ class PgsqlConnection final : public Connection {
   }
 
   bool send(const char* statement, const std::vector<const char*>& values) {
+    ++unanswered_;
     return PQsendQueryParams(handle_.get(), statement, static_cast<int>(values.size()), nullptr,
                              values.data(), nullptr, nullptr, 0) != 0;
   }
@@ -274,8 +316,9 @@ class PgsqlConnection final : public Connection {
   Result<void> connect(const Server& server, const std::string& address) {
     handle_.reset(start(server, address));
     if (PQstatus(handle_.get()) == CONNECTION_BAD) return last_error();
-    PQsetNoticeProcessor(
-        handle_.get(), [](void*, const char*) {}, nullptr);
+    server_ = server;
+    address_ = address;
+    PQsetNoticeReceiver(handle_.get(), note_warning, this);
     for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK;
          state = PQconnectPoll(handle_.get())) {
       if (state == PGRES_POLLING_FAILED) return last_error();
@@ -306,6 +349,10 @@ class PgsqlConnection final : public Connection {
 
   Owned<PGconn, PQfinish> handle_;
   std::map<std::string, Formats, std::less<>> formats_;  ///< by statement
+  Server server_;
+  std::string address_;
+  std::size_t unanswered_ = 0;  ///< commands of a sink, without the commit
+  bool unreplicated_ = false;
   bool serializes_ = false;
   /// Of the row that is being sent.
   std::vector<std::string> texts_;
