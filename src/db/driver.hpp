@@ -5,9 +5,11 @@
 // deadline, or at once when the node stops. Only a sink's write can outlast its deadline. A driver links nothing of the node.
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -83,6 +85,8 @@ struct Write {
 
 /// The error of a write that the server has rolled back to resolve a deadlock.
 inline constexpr Errc deadlock = Errc::limit_exceeded;
+/// The error of Connection::write_rows() on a replica. The next connection tries the other servers first.
+inline constexpr Errc read_only = Errc::already_exists;
 
 /// A TCP connection, with TLS if the options ask for it.
 class Stream {
@@ -92,6 +96,16 @@ class Stream {
   virtual Result<std::size_t> read(std::span<char> into) = 0;
   virtual Result<void> write(std::string_view bytes) = 0;
   virtual int descriptor() const = 0;
+};
+
+/// What the connections of a pool have learned about its servers. Thread rule: any.
+struct ServerHints {
+  std::atomic<std::size_t> first = 0;  ///< the index of the server to try first
+
+  std::mutex mutex;  ///< guards what follows
+  /// The replica set that the configured server belongs to.
+  std::string group;
+  std::vector<Server> members;
 };
 
 /// What the node does for a driver. Thread rule: the thread of the Connection, which it outlives.
@@ -120,6 +134,7 @@ class Network {
   [[nodiscard]] virtual std::shared_ptr<void> watch(int descriptor) = 0;
   /// Keeps a socket that a library has opened from dying unnoticed.
   virtual void keep_alive(int descriptor) = 0;
+  virtual ServerHints& hints() = 0;
 };
 
 /// Errc::invalid_argument says that this client's values do not fit the query, and the database is well.
@@ -144,6 +159,10 @@ class Connection {
   Result<void> write(std::span<Write> rows) {
     auto done = network_.awaiting(options_.timeout, std::bind_front(&Connection::keep_waiting, this),
                                   [&] { return write_rows(rows); });
+    if (!done && done.error().code == read_only) {
+      network_.hints().first = next_server_;
+      done.error().code = options_.servers.size() > 1 ? Errc::unreachable : Errc::refused;
+    }
     if (!done && is_overdue()) done.error().code = Errc::timed_out;
     return done;
   }
@@ -162,12 +181,24 @@ class Connection {
   virtual bool keep_waiting(Network& /*side*/, unsigned /*round*/) const { return false; }
   bool is_overdue() const { return network_.time_left() == Duration(0); }
 
+  /// Tries the configured servers, beginning after the last one that was read-only.
+  Result<void> connect_to_any(const Network::Attempt& attempt) {
+    const std::size_t first = network_.hints().first;
+    std::vector<Server> servers = options_.servers;
+    std::ranges::rotate(servers, servers.begin() + static_cast<std::ptrdiff_t>(first));
+    return network_.first_of(servers, [&](const Server& server, const std::string& address) {
+      next_server_ = (first + static_cast<std::size_t>(&server - servers.data()) + 1) % servers.size();
+      return attempt(server, address);
+    });
+  }
+
   const Options& options() const { return options_; }
   Network& network() const { return network_; }
 
  private:
   const Options& options_;
   Network& network_;
+  std::size_t next_server_ = 0;
 };
 
 /// Changes with the text of this file and of the options (src/db/CMakeLists.txt).

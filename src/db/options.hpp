@@ -42,6 +42,7 @@ struct MongoOptions {
   Duration heartbeat{};
   Duration local_threshold{};
   std::string write_concern{};
+  bool srv_record = false;
 };
 
 struct Options {

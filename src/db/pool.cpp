@@ -56,7 +56,7 @@ std::optional<Pool::Job> Pool::next_job() {
 }
 
 void Pool::serve() {
-  Sockets sockets(options_.tls, tls_.get(), stop_);
+  Sockets sockets(options_.tls, tls_.get(), stop_, hints_);
   CachedConnection cached;
   while (const auto job = next_job()) {
     // A library's farewell to the server gets no time.

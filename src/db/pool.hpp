@@ -56,6 +56,7 @@ class Pool {
   const std::shared_ptr<const tls::Context> tls_;
   const Logger log_;
   const Event stop_;
+  ServerHints hints_;
   /// Rises with each time-out: a server that has vanished would cost one for each older connection.
   std::atomic<unsigned> generation_ = 0;
   std::vector<std::thread> threads_;

@@ -36,12 +36,16 @@ bool blames_command(const Reply& reply) {
   return reply.is_error("ERR") || reply.is_error("WRONGTYPE") || reply.is_error("CROSSSLOT");
 }
 
+Errc refusal_of(const Reply& reply) {
+  return reply.is_error("READONLY") || reply.is_error("MASTERDOWN") ? read_only : Errc::refused;
+}
+
 class RedisConnection final : public Connection {
  public:
   using Connection::Connection;
 
   Result<void> open() override {
-    return network().first_of(options().servers, [this](const Server& server, const std::string& address) {
+    return connect_to_any([this](const Server& server, const std::string& address) {
       if (!is_cluster() && !options().group.empty()) return ask_sentinel(server, address);
       home_ = server;
       auto done = connect(server, address);
@@ -133,7 +137,7 @@ class RedisConnection final : public Connection {
     const auto cause =
         std::find_if(replies.begin(), replies.end(), [](const Reply& one) { return one.is_error(); });
     if (cause == replies.end()) return fail(Errc::malformed, "invalid response to EXEC");
-    return fail(blames_command(*cause) ? Errc::invalid_argument : Errc::refused, cause->text);
+    return fail(blames_command(*cause) ? Errc::invalid_argument : refusal_of(*cause), cause->text);
   }
 
   Result<void> write_to(const Server& server, const std::vector<Write*>& rows) {
@@ -154,7 +158,7 @@ class RedisConnection final : public Connection {
       } else if (blames_command(*reply)) {
         rows[i]->reject(reply->text);
       } else if (result) {
-        result = fail(Errc::refused, reply->text);
+        result = fail(refusal_of(*reply), reply->text);
       }
     }
     return result;

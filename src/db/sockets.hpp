@@ -32,9 +32,9 @@ class Sockets final : public Network {
  public:
   using Clock = std::chrono::steady_clock;
 
-  /// `tls` is nullptr for plain connections. All three outlive this.
-  Sockets(const TlsOptions& options, const tls::Context* tls, const Event& stop)
-      : options_(options), tls_(tls), stop_(stop) {}
+  /// `tls` is nullptr for plain connections. The arguments outlive this.
+  Sockets(const TlsOptions& options, const tls::Context* tls, const Event& stop, ServerHints& hints)
+      : options_(options), tls_(tls), stop_(stop), hints_(hints) {}
 
   void set_deadline(Clock::time_point deadline) { deadline_ = deadline; }
   /// See Pool::Job::overdue.
@@ -49,6 +49,7 @@ class Sockets final : public Network {
   Result<std::unique_ptr<Stream>> dial(const Server& server, const std::string& address) override;
   std::shared_ptr<void> watch(int descriptor) override;
   void keep_alive(int descriptor) override;
+  ServerHints& hints() override { return hints_; }
 
  private:
   /// The state of awaiting().
@@ -68,6 +69,7 @@ class Sockets final : public Network {
   const TlsOptions& options_;
   const tls::Context* tls_;
   const Event& stop_;
+  ServerHints& hints_;
   Clock::time_point deadline_;
   Overtime overtime_;
   std::function<void()> report_overdue_;

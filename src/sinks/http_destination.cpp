@@ -113,7 +113,7 @@ class HttpDestination final : public Destination {
   void test(Tested done) override {
     send(protocol_->probe(), [this, tested = std::move(done)](const Result<http::Response>& response) {
       if (!response) return tested(tl::unexpected(response.error()));
-      tested(is_retried(response->status) ? fail(Errc::refused, status_error(*response)) : Result<void>());
+      tested(is_retried(*response) ? fail(Errc::refused, status_error(*response)) : Result<void>());
     });
   }
 
@@ -146,8 +146,10 @@ class HttpDestination final : public Destination {
   }
 
  private:
-  bool is_retried(unsigned status) const {
-    return status == 408 || status == 429 || status >= 500 || retry_statuses_.contains(status);
+  bool is_retried(const http::Response& response) const {
+    const unsigned status = response.status;
+    return status == 408 || status == 429 || status >= 500 || retry_statuses_.contains(status) ||
+           protocol_->blames_settings(response);
   }
 
   /// Without a request it only connects.
@@ -244,7 +246,7 @@ class HttpDestination final : public Destination {
               const Result<http::Response>& response) const {
     HttpJob& job = *sequence.job;
     const unsigned status = response ? response->status : 0;
-    if (!response || (is_retried(status) && !(status == 404 && protocol_->has_own_url(*records[0]))))
+    if (!response || (is_retried(*response) && !(status == 404 && protocol_->has_own_url(*records[0]))))
       return settle_failure(sequence, records, response);
     if (status >= 200 && status < 300) {
       for (const rule::Record* record : records)

@@ -33,6 +33,8 @@ class HttpProtocol {
   virtual Json describe(const rule::Record& record) const = 0;
   /// Whether the record's own values are part of its URL, so that a 404 is about this record.
   virtual bool has_own_url(const rule::Record& /*record*/) const { return false; }
+  /// Whether an error is about the resource's settings, although its status would reject a record.
+  virtual bool blames_settings(const http::Response& /*response*/) const { return false; }
   /// A request that writes nothing. Without one, a health check only connects.
   virtual std::optional<http::Request> probe() const { return std::nullopt; }
 };

@@ -13,6 +13,7 @@ namespace meshmq::db {
 
 namespace {
 
+using Client = Owned<mongoc_client_t, mongoc_client_destroy>;
 using Cursor = Owned<mongoc_cursor_t, mongoc_cursor_destroy>;
 using Session = Owned<mongoc_client_session_t, mongoc_client_session_destroy>;
 using Uri = Owned<mongoc_uri_t, mongoc_uri_destroy>;
@@ -66,17 +67,33 @@ Result<Document> selector_of(const Query& query) {
   return selector;
 }
 
+bool is_direct(const Options& options) {
+  return options.type == "single" && options.servers.size() == 1 && !options.mongo.srv_record;
+}
+
+std::vector<Server> servers_of(const Cell& addresses) {
+  std::vector<Server> servers;
+  for (const std::string& address : addresses) {
+    const Uri uri(mongoc_uri_new_with_error(("mongodb://" + address).c_str(), nullptr));
+    if (const auto* host = uri ? mongoc_uri_get_hosts(uri.get()) : nullptr)
+      servers.push_back({host->host, host->port});
+  }
+  return servers;
+}
+
 Uri uri_of(const Options& options) {
-  std::string text = "mongodb://";
-  for (const Server& server : options.servers) text += server.text() + ",";
+  const bool srv = options.mongo.srv_record;
+  std::string text = srv ? "mongodb+srv://" : "mongodb://";
+  for (const Server& server : options.servers) text += (srv ? server.host : server.text()) + ",";
   text.back() = '/';
   // The pool tries again on a new connection, which does not wait out the library's pauses between scans.
   text += "?appname=meshmq&retryReads=false&connectTimeoutMS=300000";
   text += "&heartbeatFrequencyMS=" + std::to_string(options.mongo.heartbeat.count());
   text += "&localThresholdMS=" + std::to_string(options.mongo.local_threshold.count());
   if (options.mongo.secondary_ok) text += "&readPreference=secondaryPreferred";
-  const bool direct = options.type == "single" && options.servers.size() == 1;
-  text += direct ? "&directConnection=true" : "&directConnection=false";
+  // SRV would turn on the TLS of the library, but the streams bring their own.
+  if (srv) text += "&tls=false";
+  text += is_direct(options) ? "&directConnection=true" : "&directConnection=false";
   Uri uri(mongoc_uri_new_with_error(text.c_str(), nullptr));
   if (uri && options.type == "rs")
     mongoc_uri_set_option_as_utf8(uri.get(), MONGOC_URI_REPLICASET, options.group.c_str());
@@ -159,14 +176,17 @@ class MongoConnection final : public Connection {
  public:
   using Connection::Connection;
 
+  /// A sink's only server is used directly while it is the primary, because the names that the members have for each other may not be reachable from here.
   Result<void> open() override {
-    const Uri uri = uri_of(options());
-    if (uri) client_.reset(mongoc_client_new_from_uri(uri.get()));
-    if (!client_) return fail(Errc::refused, options().key("server") + " is not a valid list of hosts");
-    const Duration share = network().time_left() / (options().type == "single" ? 1 : 4);
-    transport_.greeting_time = std::min(share, options().mongo.connect_timeout);
-    mongoc_client_set_stream_initiator(client_.get(), MongoStream::dial, &transport_);
-    return ping();
+    if (options().user != "sink" || !is_direct(options())) return connect(options());
+    auto direct = network().within(network().time_left() / (replica_set() ? 2 : 1), [this] {
+      return connect(options()).and_then([this] { return learn_members(); });
+    });
+    const auto set = direct ? std::nullopt : replica_set();
+    if (!set) return direct;
+    return connect(*set).map_error([&](const Error& error) {
+      return Error{error.code, direct.error().message + "; replica set " + set->group + ": " + error.message};
+    });
   }
 
   Result<void> ping() override {
@@ -215,6 +235,63 @@ class MongoConnection final : public Connection {
   }
 
  private:
+  Result<void> connect(const Options& target) {
+    if (auto made = make_client(target); !made) return made;
+    const Duration share =
+        network().time_left() / (target.type == "single" && !target.mongo.srv_record ? 1 : 4);
+    transport_.greeting_time = std::min(share, target.mongo.connect_timeout);
+    mongoc_client_set_stream_initiator(client_.get(), MongoStream::dial, &transport_);
+    return ping();
+  }
+
+  /// The library blocks here while it looks up SRV and TXT records.
+  Result<void> make_client(const Options& target) {
+    const std::shared_ptr<mongoc_uri_t> uri = uri_of(target);
+    if (!uri) return fail(Errc::refused, target.key("server") + " is not a valid list of hosts");
+    const auto made = std::make_shared<Result<Client>>();
+    const auto make = [uri, made] {
+      bson_error_t error{};
+      *made = Client(mongoc_client_new_from_uri_with_error(uri.get(), &error));
+      if (!**made) *made = fail(Errc::unreachable, error.message);
+    };
+    if (!target.mongo.srv_record) {
+      make();
+    } else if (const auto done = network().detached(make); !done) {
+      return fail(done.error().code, "SRV lookup: " + done.error().message);
+    }
+    if (!*made) return error_of(*made);
+    client_ = std::move(**made);
+    return {};
+  }
+
+  /// Fails if the server is a member of a replica set, but not its primary.
+  Result<void> learn_members() {
+    bson_error_t error;
+    const Owned<mongoc_server_description_t, mongoc_server_description_destroy> server(
+        mongoc_client_select_server(client_.get(), true, nullptr, &error));
+    if (!server) return failure(error);
+    const Row hello =
+        row_of(mongoc_server_description_hello_response(server.get()), {.fields = {"setName", "hosts"}});
+    ServerHints& hints = network().hints();
+    const std::lock_guard lock(hints.mutex);
+    hints.group = hello[0].empty() ? "" : hello[0][0];
+    hints.members = servers_of(hello[1]);
+    if (hints.group.empty() || std::string_view(mongoc_server_description_type(server.get())) == "RSPrimary")
+      return {};
+    return fail(Errc::unreachable, options().servers[0].text() + " is not the primary");
+  }
+
+  std::optional<Options> replica_set() const {
+    ServerHints& hints = network().hints();
+    const std::lock_guard lock(hints.mutex);
+    if (hints.group.empty() || hints.members.empty()) return std::nullopt;
+    Options set = options();
+    set.type = "rs";
+    set.group = hints.group;
+    set.servers = hints.members;
+    return set;
+  }
+
   /// An insert that waits for its write concern has been applied, and cannot be taken back.
   bool keep_waiting(Network& side, unsigned /*round*/) const override {
     MongoConnection observer(options(), side);
@@ -298,7 +375,7 @@ class MongoConnection final : public Connection {
 
   Document session_id_;  ///< of the last insert; null if the server has no sessions
   MongoTransport transport_{network()};
-  Owned<mongoc_client_t, mongoc_client_destroy> client_;
+  Client client_;
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
 // The settings of MongoDB.
 
-#include <utility>
+#include <algorithm>
 #include <vector>
 
 #include "destinations/mongo/kind.hpp"
@@ -9,6 +9,15 @@
 namespace meshmq::rule {
 
 namespace {
+
+Result<void> check_mongo(const Value& config) {
+  const std::string_view name = config["server"].text();
+  if (config["srv_record"].boolean() &&
+      (name.find_first_of(",:") != name.npos || std::ranges::count(name, '.') < 2))
+    return bad_param("server",
+                     "with srv_record, expected one name without a port, such as cluster0.example.net");
+  return check_database<mongo_kind>(config);
+}
 
 emqx5::Type mongo_connector_type() {
   using Form = emqx5::Field::Form;
@@ -26,7 +35,7 @@ emqx5::Type mongo_connector_type() {
                            {"password", "password"},
                            {"auth_source", "auth_source"},
                            {"pool_size", "pool_size"},
-                           {"srv_record", "", Form::only_false},
+                           {"srv_record", "srv_record", Form::only_false},
                            {"use_legacy_protocol", "", Form::no_effect},
                            {"topology", "", Form::no_effect}},
                           "ssl"),
@@ -40,6 +49,7 @@ ResourceType mongo_type() {
   const std::vector<Param> own = {
       {"database", string, "", "The database.", true},
       {"replica_set", string, "", "The name of the replica set, if the servers form one."},
+      {"srv_record", boolean, "false", "Find the servers in DNS, as for a mongodb+srv:// address."},
       {"auth_source", string, R"("admin")", "The database that defines the user."},
       {.name = "write_concern",
        .default_json = R"("majority")",
@@ -60,7 +70,7 @@ ResourceType mongo_type() {
           .description = "A MongoDB server, replica set or sharded cluster.",
           .params = database_params(mongo_kind, "4", own),
           .actions = {action},
-          .check = check_database<mongo_kind>,
+          .check = check_mongo,
           .connectors = {mongo_connector_type()}};
 }
 

@@ -72,7 +72,8 @@ Result<DestinationPtr> make_mongo_destination(const Setup& setup) {
                    .connect_timeout = options.timeout,
                    .heartbeat = std::chrono::seconds(10),
                    .local_threshold = Duration(15),
-                   .write_concern = std::string(setup.config["write_concern"].text())};
+                   .write_concern = std::string(setup.config["write_concern"].text()),
+                   .srv_record = setup.config["srv_record"].boolean()};
   return make_database(setup, rule::mongo_kind, std::move(options), MongoAdvice(setup));
 }
 

@@ -73,8 +73,11 @@ class MqttDestination final : public Destination, public std::enable_shared_from
     if (!client_.connected() || batch->records.empty()) return done({.error = error_});
     std::vector<bridge::Outgoing> messages;
     messages.reserve(batch->records.size());
-    for (const rule::Record& record : batch->records)
-      messages.push_back({record.id, record.created_at, rule::BridgeRecord::read(record)});
+    // A replayed dead letter keeps the ID of its record, but must not count as a repeated attempt.
+    for (std::size_t i = 0; i < batch->records.size(); ++i) {
+      const rule::Record& record = batch->records[i];
+      messages.push_back({batch->messages[i]->id(), record.created_at, rule::BridgeRecord::read(record)});
+    }
     client_.write(std::move(messages));
     batch_ = std::move(batch);
     written_ = std::move(done);

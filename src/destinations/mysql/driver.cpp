@@ -65,6 +65,9 @@ tl::unexpected<Error> write_error(MYSQL_STMT* statement) {
   constexpr unsigned check_violated = 3819;  // MySQL 8
   const unsigned code = mysql_stmt_errno(statement);
   if (code == ER_LOCK_DEADLOCK) return fail(deadlock, mysql_stmt_error(statement));
+  if (code == ER_OPTION_PREVENTS_STATEMENT || code == ER_READ_ONLY_MODE ||
+      code == ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION)
+    return fail(read_only, mysql_stmt_error(statement));
   const bool of_row = std::string_view(mysql_stmt_sqlstate(statement)).starts_with("23") ||
                       code == ER_TRUNCATED_WRONG_VALUE_FOR_FIELD || code == WARN_DATA_TRUNCATED ||
                       code == ER_NO_PARTITION_FOR_GIVEN_VALUE || code == check_violated ||
@@ -181,14 +184,15 @@ class MysqlConnection final : public Connection {
 
   Result<void> open() override {
     thread_network = &network();
-    return network().first_of(options().servers, std::bind_front(&MysqlConnection::connect, this));
+    return connect_to_any(std::bind_front(&MysqlConnection::connect, this));
   }
 
   Result<Rows> run(const Query& query) override {
     const auto watch = watch_tls();
     auto statement = prepared(query.text);
     // No value of a client is involved yet.
-    if (!statement && statement.error().code == Errc::invalid_argument)
+    if (!statement &&
+        (statement.error().code == Errc::invalid_argument || statement.error().code == read_only))
       statement.error().code = Errc::refused;
     if (!statement) return error_of(statement);
     auto values = query.arguments;
@@ -234,7 +238,8 @@ class MysqlConnection final : public Connection {
     if (groups.size() > 1 && mysql_query(handle_.get(), "begin") != 0) return connection_error();
     auto done = write_groups(groups);
     const bool is_usable =
-        !done && (done.error().code == Errc::refused || done.error().code == Errc::invalid_argument);
+        !done && (done.error().code == Errc::refused || done.error().code == Errc::invalid_argument ||
+                  done.error().code == read_only);
     if (is_usable && groups.size() > 1 && mysql_rollback(handle_.get()) != 0)
       return fail(Errc::unreachable, mysql_error(handle_.get()));
     return done;

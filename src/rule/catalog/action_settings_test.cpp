@@ -89,10 +89,11 @@ TEST_F(ActionSettings, MongoDbHasAConnectorType) {
     "connectors": {"mongodb": {
       "m": {"parameters": {"mongo_type": "rs", "servers": "a,b", "replica_set_name": "r", "w_mode": "safe"},
             "database": "d", "srv_record": false, "topology": {"max_overflow": 0}},
-      "srv": {"parameters": {"server": "a"}, "database": "d", "srv_record": true}}},
+      "srv": {"parameters": {"server": "a.b.c"}, "database": "d", "srv_record": true}}},
     "actions": {"mongodb": {"a": {"connector": "m", "parameters": {"payload_template": "${payload}"}}}}})");
-  ASSERT_EQ(made.errors.size(), 1U);
-  EXPECT_EQ(made.errors[0].message, "srv_record: only false is supported");
+  ASSERT_EQ(made.errors.size(), 0U);
+  EXPECT_EQ(made.definitions.resources.at(1).config,
+            R"({"verify":false,"server":"a.b.c","database":"d","srv_record":true})");
   EXPECT_EQ(made.warnings.size(), 2U);
   EXPECT_EQ(made.definitions.resources.at(0).config,
             R"({"verify":false,"server":"a,b","replica_set":"r","database":"d"})");

@@ -154,8 +154,8 @@ class Translator {
       const auto field = std::ranges::find(fields, path, &Field::path);
       if (is_blank(member.value)) continue;
       if (field != fields.end() && field->form != Field::Form::no_effect) {
-        if (field->form == Field::Form::only_false && to_boolean(member.value) != false)
-          refuse(path + ": only false is supported");
+        // Older nodes would refuse the param, even if it is false.
+        if (field->form == Field::Form::only_false && to_boolean(member.value) == false) continue;
         if (!field->param.empty()) params.set(field->param, to_param(member.value, field->form));
       } else if (member.value.is_object() && std::ranges::any_of(fields, is_below)) {
         read_members(member.value, path + ".", fields, params);
