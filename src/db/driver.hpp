@@ -101,6 +101,8 @@ class Stream {
 /// What the connections of a pool have learned about its servers. Thread rule: any.
 struct ServerHints {
   std::atomic<std::size_t> first = 0;  ///< the index of the server to try first
+  /// A pooler may end a connection that begins a transaction block.
+  std::atomic<std::chrono::steady_clock::time_point> no_transaction_blocks_until{};
 
   std::mutex mutex;  ///< guards what follows
   /// The replica set that the configured server belongs to.

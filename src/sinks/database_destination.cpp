@@ -56,10 +56,14 @@ class BatchWriter {
       const auto rows =
           std::span(rows_).subspan(first_, std::min(size_.limit(), narrowing_.next(rows_.size() - first_)));
       auto done = write(connection, rows);
-      if (done) narrowing_.succeeded();
       const bool continues = done || narrow(rows, done.error());
       settle(rows);
       if (!continues) return done;
+      if (rows.size() == 1 && rows[0].state == db::Write::State::rejected) {
+        postpone_key_of(rows[0]);
+      } else if (done) {
+        narrowing_.succeeded();
+      }
     }
     return {};
   }
@@ -103,6 +107,15 @@ class BatchWriter {
       return false;
     }
     return true;
+  }
+
+  /// A device that sends one bad record usually sends more. Together at the end, they take one attempt each.
+  void postpone_key_of(const db::Write& bad) {
+    const rule::Record& cause = batch_->records[bad.index];
+    std::ranges::stable_partition(std::span(rows_).subspan(first_), [&](const db::Write& row) {
+      const rule::Record& record = batch_->records[row.index];
+      return record.order != cause.order || (!cause.order && record.key != cause.key);
+    });
   }
 
   void report(const db::Write& row, std::string error, rule::Outcome outcome) {

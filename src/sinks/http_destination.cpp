@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <deque>
 #include <map>
@@ -19,6 +20,7 @@
 #include "sinks/http_pacing.hpp"
 #include "sinks/narrowing.hpp"
 #include "sinks/rejection.hpp"
+#include "sinks/suspect_keys.hpp"
 
 namespace meshmq::sinks {
 
@@ -60,8 +62,14 @@ struct HttpSequence {
     return bytes;
   }
 
-  HttpProtocol::Records next(std::size_t request_bytes_max) const {
-    const std::size_t limit = shares_requests ? narrowing.next(records.size() - first) : 1;
+  /// Suspects come last, and share requests only with each other.
+  HttpProtocol::Records next(std::size_t request_bytes_max, const SuspectKeys& suspects) {
+    const auto rest = std::span(records).subspan(first);
+    if (!shares_requests) return rest.first(1);
+    const auto last =
+        std::ranges::stable_partition(rest, [&](const auto* record) { return !suspects.contains(*record); });
+    const std::size_t limit =
+        narrowing.next(last.size() == rest.size() ? rest.size() : rest.size() - last.size());
     std::size_t count = 0;
     for (std::size_t bytes = 0; count < limit; ++count) {
       bytes += job->batch->messages[index_of(records[first + count])]->payload().size();
@@ -187,7 +195,7 @@ class HttpDestination final : public Destination {
   }
 
   void send_next(const HttpSequencePtr& sequence) {
-    const auto records = sequence->next(request_size_.limit());
+    const auto records = sequence->next(request_size_.limit(), suspects_);
     http::Request request = protocol_->request(records);
     if (head_bytes(request) > request_head_bytes_max) {
       reject(sequence->job->result, sequence->index_of(records[0]),
@@ -242,22 +250,24 @@ class HttpDestination final : public Destination {
   }
 
   /// False if the rest of the sequence must be retried.
-  bool settle(HttpSequence& sequence, HttpProtocol::Records records,
-              const Result<http::Response>& response) const {
+  bool settle(HttpSequence& sequence, HttpProtocol::Records records, const Result<http::Response>& response) {
     HttpJob& job = *sequence.job;
     const unsigned status = response ? response->status : 0;
     if (!response || (is_retried(*response) && !(status == 404 && protocol_->has_own_url(*records[0]))))
       return settle_failure(sequence, records, response);
-    if (status >= 200 && status < 300) {
-      for (const rule::Record* record : records)
-        job.result.outcomes[sequence.index_of(record)] = rule::Outcome::written;
-      sequence.first += records.size();
+    const bool written = status >= 200 && status < 300;
+    if (written || protocol_->rejects_all(records, *response)) {
       sequence.narrowing.succeeded();
-    } else if (sequence.narrowing.refused(records.size())) {
-      reject(job.result, sequence.index_of(records[0]), status_error(*response),
-             protocol_->describe(*records[0]));
-      ++sequence.first;
+    } else if (!sequence.narrowing.refused(records.size())) {
+      return true;
     }
+    for (const rule::Record* record : records) {
+      const std::size_t index = sequence.index_of(record);
+      job.result.outcomes[index] = rule::Outcome::written;
+      if (!written) reject(job.result, index, status_error(*response), protocol_->describe(*record));
+      suspects_.set(*record, !written && protocol_->may_regroup());
+    }
+    sequence.first += records.size();
     return true;
   }
 
@@ -276,6 +286,7 @@ class HttpDestination final : public Destination {
   const std::size_t pool_size_;
   std::set<unsigned> retry_statuses_;
   RequestSize request_size_;
+  SuspectKeys suspects_;
   std::map<std::uint16_t, unsigned> repeats_;  ///< by lane, in a row
   HealthCheck health_;
   std::deque<HttpSequencePtr> waiting_;

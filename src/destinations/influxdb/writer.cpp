@@ -57,6 +57,15 @@ class InfluxProtocol final : public HttpProtocol {
            (has("Please provide either orgID or org\"") || has("\"database is required\""));
   }
 
+  bool may_regroup() const override { return true; }
+
+  /// The message about a partial write ends with the number of points that were dropped.
+  bool rejects_all(Records records, const http::Response& response) const override {
+    std::size_t points = 0;
+    for (const rule::Record* record : records) points += record->fields.size() / 2;
+    return response.body.find(fmt::format(" dropped={}\"", points)) != std::string::npos;
+  }
+
   std::optional<http::Request> probe() const override { return empty_; }
 
  private:

@@ -4,6 +4,7 @@
 #include <poll.h>
 
 #include <algorithm>
+#include <bitset>
 #include <map>
 
 #include "db/driver.hpp"
@@ -98,10 +99,7 @@ class PgsqlConnection final : public Connection {
     return receive_rows(query.fields);
   }
 
-  Result<void> ping() override {
-    if (!send("select 1", {})) return last_error();
-    return sync().map([](const PgResult&) {});
-  }
+  Result<void> ping() override { return execute("select 1"); }
 
   void serialize_next_write() override { serializes_ = true; }
 
@@ -110,20 +108,27 @@ class PgsqlConnection final : public Connection {
   }
 
   Result<void> write_rows(std::span<Write> rows) override {
+    takes_lock_ = std::exchange(serializes_, false);
     const bool had_formats = !formats_.empty();
     auto done = write_transaction(rows);
+    const bool has_bad_row = !done && done.error().code == Errc::invalid_argument;
     // A column may have changed to or from bytea since its statement was described.
-    const bool rejects =
-        had_formats && !done && done.error().code == Errc::invalid_argument && rows.size() == 1;
-    if (rejects || formats_.size() > statements_max) formats_.clear();
-    return rejects ? write_transaction(rows) : done;
+    if (has_bad_row || formats_.size() > statements_max) formats_.clear();
+    if (!has_bad_row) return done;
+    if (rows.size() == 1) return had_formats ? write_transaction(rows) : done;
+    // Savepoints do not help with a deferred constraint.
+    if (failed_at_commit_ || Clock::now() < network().hints().no_transaction_blocks_until.load()) return done;
+    return write_around_bad_rows(rows);
   }
 
  private:
   static constexpr std::size_t statements_max = 256;
 
+  using Clock = std::chrono::steady_clock;
   /// Of a statement's parameters; 1 is binary, for bytea.
   using Formats = std::vector<int>;
+  /// Of one transaction; each has a savepoint.
+  using Steps = std::vector<std::span<Write>>;
 
   /// Cancelling a commit would only end its wait for a synchronous standby, so a commit is awaited. The limit is for a proxy that has lost the response.
   bool keep_waiting(Network& side, unsigned round) const override {
@@ -162,27 +167,104 @@ class PgsqlConnection final : public Connection {
     return send("select set_config('statement_timeout', $1, true)", {timeout.c_str()});
   }
 
+  /// The key of the lock is "meshmq" in ASCII.
+  bool send_preamble() {
+    return send_deadline() && (!takes_lock_ || send("select pg_advisory_xact_lock(120282495348081)", {}));
+  }
+
   /// A pipeline is one transaction. It parses its statements itself: behind a pooler the next transaction may
   /// get another server connection, and a column may have another type by then.
   Result<void> write_transaction(std::span<Write> rows) {
-    const auto repeats = [&](std::size_t i) { return i > 0 && rows[i].statement == rows[i - 1].statement; };
-    std::vector<const Formats*> formats;
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-      const auto found = repeats(i) ? formats.back() : formats_of(rows[i].statement);
-      if (!found) return error_of(found);
-      formats.push_back(*found);
-    }
-    if (!send_deadline()) return last_error();
-    // The key is "meshmq" in ASCII.
-    if (std::exchange(serializes_, false) && !send("select pg_advisory_xact_lock(120282495348081)", {}))
-      return last_error();
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-      if (!repeats(i) && !send_parse(rows[i].statement)) return last_error();
-      if (!send_row(*formats[i], rows[i])) return last_error();
-    }
+    if (auto described = describe(rows); !described) return described;
+    if (!send_preamble() || !send_rows(rows)) return last_error();
     // The results then arrive before the commit, which tells keep_waiting() how far the server is.
     if (PQsendFlushRequest(handle_.get()) == 0) return last_error();
     return commit(rows);
+  }
+
+  /// Takes two round trips for each transaction, however many of its rows are bad. The rows of clients without an earlier rejection share savepoints, until one of them turns out to be bad.
+  Result<void> write_around_bad_rows(std::span<Write> rows) {
+    if (auto allowed = try_transaction_block(); !allowed) return allowed;
+    bool shares = suspects_.any();
+    while (!rows.empty()) {
+      const Steps steps = first_steps(rows, shares);
+      auto done = write_with_savepoints(steps);
+      if (!done && done.error().code == Errc::invalid_argument && std::exchange(shares, false)) continue;
+      if (!done || network().time_left() < options().timeout / 2) return done;
+      rows = {steps.back().end(), rows.end()};
+    }
+    return {};
+  }
+
+  std::size_t suspect_bit(const Write& row) const {
+    return std::hash<std::string_view>()(row.key) % suspects_.size();
+  }
+
+  Steps first_steps(std::span<Write> rows, bool shares) const {
+    // More than 64 subtransactions overflow the server's cache, which slows down its other sessions.
+    constexpr std::size_t steps_max = 60;
+    const auto is_alone = [&](const Write& row) { return !shares || suspects_[suspect_bit(row)]; };
+    Steps steps;
+    for (auto at = rows.begin(); at != rows.end() && steps.size() < steps_max; at = steps.back().end())
+      steps.emplace_back(at, is_alone(*at) ? at + 1 : std::find_if(at, rows.end(), is_alone));
+    return steps;
+  }
+
+  Result<void> execute(const char* statement) {
+    if (!send(statement, {})) return last_error();
+    return sync().map([](const PgResult&) {});
+  }
+
+  /// PgBouncer in statement mode closes the connection, and some compatible servers have no savepoints.
+  Result<void> try_transaction_block() {
+    for (const char* statement : {"begin", "savepoint meshmq", "rollback"}) {
+      const auto done = has_savepoints_ ? Result<void>() : execute(statement);
+      if (done) continue;
+      network().hints().no_transaction_blocks_until = Clock::now() + std::chrono::minutes(10);
+      return fail(Errc::unreachable, done.error().message);
+    }
+    has_savepoints_ = true;
+    return {};
+  }
+
+  /// After an error the server skips to the next Sync. So the savepoint advances only past a good step, and the rollback undoes only a bad one.
+  Result<void> send_with_savepoints(std::span<Write> rows, const Steps& steps) {
+    if (auto described = describe(rows); !described) return described;
+    const auto end_step = [this] {
+      return send("savepoint meshmq", {}) && PQpipelineSync(handle_.get()) != 0;
+    };
+    bool sent = send("begin", {}) && send_preamble() && end_step();
+    for (const auto step : steps)
+      sent = sent && send_rows(step) && send("release savepoint meshmq", {}) && end_step() &&
+             send("rollback to savepoint meshmq", {});
+    return sent ? Result<void>() : last_error();
+  }
+
+  Result<void> write_with_savepoints(const Steps& steps) {
+    const std::span rows(steps.front().begin(), steps.back().end());
+    if (auto sent = send_with_savepoints(rows, steps); !sent) return sent;
+    if (const auto begun = receive(); !begun) return fail(Errc::unreachable, begun.error().message);
+    std::vector<std::pair<Write*, std::string>> rejected;
+    Result<void> done;
+    for (const auto step : steps) {
+      const auto result = receive();
+      if (result) continue;
+      const Errc code = result.error().code;
+      if (code != Errc::invalid_argument && code != Errc::refused) return error_of(result);
+      if (code == Errc::invalid_argument && step.size() == 1) {
+        rejected.emplace_back(step.data(), result.error().message);
+        suspects_.set(suspect_bit(step[0]));
+      } else {
+        done = error_of(result);
+      }
+    }
+    // A row that will be retried must not be overtaken. This also covers a procedure that commits.
+    if (!done) return execute("rollback") ? done : last_error();
+    if (PQsendFlushRequest(handle_.get()) == 0 || !send("commit", {})) return last_error();
+    --unanswered_;
+    if (auto committed = commit(rows); !committed) return committed;
+    for (auto& [row, error] : rejected) row->reject(std::move(error));
+    return {};
   }
 
   Result<void> commit(std::span<Write> rows) {
@@ -192,6 +274,27 @@ class PgsqlConnection final : public Connection {
       if (row.state == Write::State::pending) row.state = Write::State::written;
     }
     return {};
+  }
+
+  Result<void> describe(std::span<const Write> rows) {
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if (i > 0 && rows[i].statement == rows[i - 1].statement) continue;
+      if (const auto known = formats_of(rows[i].statement); !known) return error_of(known);
+    }
+    return {};
+  }
+
+  /// After describe().
+  bool send_rows(std::span<Write> rows) {
+    auto parsed = formats_.end();
+    for (Write& row : rows) {
+      if (parsed == formats_.end() || parsed->first != row.statement) {
+        parsed = formats_.find(row.statement);
+        if (!send_parse(row.statement)) return false;
+      }
+      if (!send_row(parsed->second, row)) return false;
+    }
+    return true;
   }
 
   /// Replaces the unnamed statement.
@@ -241,6 +344,11 @@ class PgsqlConnection final : public Connection {
   /// Ends the pipeline. Returns its last result, or its first error.
   Result<PgResult> sync() {
     if (PQpipelineSync(handle_.get()) == 0) return last_error();
+    return receive();
+  }
+
+  /// Reads up to the next Sync.
+  Result<PgResult> receive() {
     Result<PgResult> last;
     while (true) {
       if (auto ready = await_result(); !ready) return error_of(ready);
@@ -249,6 +357,7 @@ class PgsqlConnection final : public Connection {
       if (!next) continue;
       const ExecStatusType status = PQresultStatus(next.get());
       if (status == PGRES_PIPELINE_SYNC) return last;
+      if (last && status == PGRES_FATAL_ERROR) failed_at_commit_ = is_committing();
       if (unanswered_ > 0) --unanswered_;
       if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT)
         return fail(Errc::unsupported, "COPY is not supported");
@@ -353,7 +462,11 @@ class PgsqlConnection final : public Connection {
   std::string address_;
   std::size_t unanswered_ = 0;  ///< commands of a sink, without the commit
   bool unreplicated_ = false;
-  bool serializes_ = false;
+  bool failed_at_commit_ = false;  ///< of the last error
+  std::bitset<65536> suspects_;    ///< hashes of the clients that have had a bad row
+  bool has_savepoints_ = false;
+  bool serializes_ = false;  ///< the next write
+  bool takes_lock_ = false;  ///< the current write
   /// Of the row that is being sent.
   std::vector<std::string> texts_;
   std::vector<const char*> pointers_;
