@@ -1,5 +1,6 @@
 // The driver of MySQL and MariaDB, on MariaDB's Connector/C.
 
+#include <dlfcn.h>
 #include <errmsg.h>
 #include <mysql.h>
 #include <mysqld_error.h>
@@ -18,9 +19,6 @@
 #include "db/mysql_statement.hpp"
 #include "destinations/mysql/driver_tls.hpp"
 
-/// The library exports this for plugins that watch its traffic, and installs no header for it.
-extern "C" int ma_pvio_register_callback(my_bool add, void (*)(int, MYSQL*, const unsigned char*, size_t));
-
 namespace meshmq::db {
 
 namespace {
@@ -38,6 +36,14 @@ int wait_for_socket(my_socket socket, my_bool reading, int /*timeout*/) {
 /// The library notes the host after the server's greeting. The bytes that follow ask for TLS.
 void see_traffic(int /*direction*/, MYSQL* handle, const unsigned char* /*bytes*/, size_t /*size*/) {
   if (on_greeting != nullptr && handle->host != nullptr) (*std::exchange(on_greeting, nullptr))();
+}
+
+/// The function is exported for plugins, but no installed header declares it, so a version may lack it.
+bool watches_traffic() {
+  using Register = int (*)(my_bool add, decltype(&see_traffic));
+  static const auto function = reinterpret_cast<Register>(::dlsym(RTLD_DEFAULT, "ma_pvio_register_callback"));
+  static const bool registered = function != nullptr && function(1, see_traffic) == 0;
+  return registered;
 }
 
 /// Whether the server has answered, and has blamed neither a timeout nor its own shutdown.
@@ -183,6 +189,10 @@ class MysqlConnection final : public Connection {
   using Connection::Connection;
 
   Result<void> open() override {
+    if (options().tls.on && !watches_traffic())
+      return fail(
+          Errc::unsupported,
+          options().key("ssl") + " needs ma_pvio_register_callback, which this version of libmariadb lacks");
     thread_network = &network();
     return connect_to_any(std::bind_front(&MysqlConnection::connect, this));
   }
@@ -503,7 +513,7 @@ class MysqlConnection final : public Connection {
 
 extern "C" const Driver* meshmq_driver() {
   [[maybe_unused]] static const bool prepared =
-      mysql_library_init(0, nullptr, nullptr) == 0 && ma_pvio_register_callback(1, see_traffic) == 0;
+      mysql_library_init(0, nullptr, nullptr) == 0 && watches_traffic();
   return &driver_of<MysqlConnection>;
 }
 
