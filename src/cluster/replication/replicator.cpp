@@ -173,8 +173,9 @@ bool Replicator::erase_stale_rows() {
     if (peer.in.stale && !peer.in.snapshot && erase(*peer.in.stale)) peer.in.stale.reset();
   }
   while (!forgotten_.empty() && erase(forgotten_.front())) {
-    clients_.set_hidden(forgotten_.front().slot(), false);
+    const Slot slot = forgotten_.front().slot();
     forgotten_.pop_front();
+    if (std::ranges::count(forgotten_, slot, &StaleRows::slot) == 0) clients_.set_hidden(slot, false);
   }
   return left;
 }
@@ -183,18 +184,16 @@ void Replicator::forget(const std::string& node) {
   const auto it = peers_.find(node);
   if (it == peers_.end()) return;
   const RowOwner owner{it->second.slot, node};
-  StaleRows& in_slices = forgotten_.emplace_back(owner, 0);
-  // Groups, wills and claims would still have an effect. The routes of a node without a link have none.
-  StaleRows at_once(owner, 0);
+  // Groups go first, because messages wait for them. The routes of a node without a link have no effect.
+  StaleRows& first = forgotten_.emplace_front(owner, 0);
+  StaleRows& last = forgotten_.emplace_back(owner, 0);
   for (const auto& [id, table] : tables_) {
     const bool can_wait = id == LogEntry::Table::routes || id == LogEntry::Table::clients;
-    (can_wait ? in_slices : at_once).add_table(id, *table);
+    (can_wait ? last : first).add_table(id, *table);
   }
   clients_.set_hidden(owner.slot, true);
   it->second.in.stale.reset();
   erase_stale_rows();
-  Budget unlimited(SIZE_MAX);
-  at_once.erase(unlimited);
   peers_.erase(it);
 }
 

@@ -17,16 +17,21 @@ bool StaleRows::keep(LogEntry::Table table, std::string_view key) {
 
 bool StaleRows::erase(Budget& budget) {
   constexpr std::size_t erase_units = 3;
+  std::size_t erasures_left = budget.left() / erase_units + 1;
   for (; !unswept_.empty(); unswept_.pop_front()) {
-    const Table& table = unswept_.front();
-    std::vector<std::string> stale;
-    const bool at_end = table.cursor.advance(budget, [&](const OwnedRow& row) {
-      if (kept_.find(hash_of(table.id, row.key)) != nullptr) return;
-      stale.emplace_back(row.key);
-      budget.spend(erase_units);
-    });
-    for (const std::string& key : stale) table.rows.apply({slot_, node_}, false, key, {});
-    if (!at_end) return false;
+    Table& table = unswept_.front();
+    if (!table.scanned && table.found.empty()) {
+      table.scanned = table.cursor.advance(budget, [&](const OwnedRow& row) {
+        if (is_kept(table, row.key)) return;
+        table.found.emplace_back(row.key);
+        budget.spend(erase_units);
+      });
+    }
+    for (; erasures_left > 0 && !table.found.empty(); --erasures_left, table.found.pop_front()) {
+      if (!is_kept(table, table.found.front()))
+        table.rows.apply({slot_, node_}, false, table.found.front(), {});
+    }
+    if (!table.scanned || !table.found.empty()) return false;
   }
   return true;
 }

@@ -1,6 +1,7 @@
 #pragma once
 // Erases the rows that a peer no longer has, in slices.
 
+#include <deque>
 #include <list>
 #include <string>
 
@@ -28,9 +29,15 @@ class StaleRows {
     LogEntry::Table id;
     OwnedRows& rows;
     Cursor<OwnedRow> cursor;
+    bool scanned = false;
+    /// A cursor can exceed its budget: it visits all groups of a filter together.
+    std::deque<std::string> found{};
   };
   using Hashes = topic::ShardedSlots<bool>;
 
+  bool is_kept(const Table& table, std::string_view key) const {
+    return kept_.find(hash_of(table.id, key)) != nullptr;
+  }
   std::uint64_t hash_of(LogEntry::Table table, std::string_view key) const;
 
   const Slot slot_;

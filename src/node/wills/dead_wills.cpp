@@ -63,6 +63,7 @@ void DeadWills::peer_lost(Slot slot, const std::string& node, Now now) {
   dead_node.position = position;
   dead_node.lost = dead_node.seen = now.mono;
   dead_node.lost_at = now.wall;
+  dead_node.pending.reserve(rows->size());
   for (const auto& [client_id, value] : *rows) dead_node.pending.insert(ports_.key_of(client_id));
   if (const auto early = taken_early_.extract(life)) {
     for (const ClientKey client : early.mapped()) dead_node.pending.erase(client);
@@ -93,7 +94,7 @@ void DeadWills::peer_up(Slot slot, const std::string& node, std::uint64_t incarn
     if (heir != dead_node.heirs.end() && heir->second.incarnation != incarnation) dead_node.heirs.erase(heir);
     if (life.first != node || dead_node.replaced) continue;
     dead_node.replaced = true;
-    dead_node.rows.merge(rows_.take(slot));
+    dead_node.rows.empty() ? void(dead_node.rows = rows_.take(slot)) : dead_node.rows.merge(rows_.take(slot));
   }
   // Rows of an incarnation without a DeadNode (it stopped gracefully) are replaced by the coming sync. The
   // new peer may know more than the current heirs, so it is told of them.
@@ -212,7 +213,6 @@ const std::string* DeadWills::find(const DeadNode& dead_node, const std::string&
 }
 
 void DeadWills::list(DeadNode& dead_node) const {
-  dead_node.listed = true;
   const auto add = [&](const std::string& client_id, const std::string& value) {
     if (!dead_node.pending.contains(ports_.key_of(client_id))) return;
     const auto will = decode_will(value);
@@ -220,23 +220,25 @@ void DeadWills::list(DeadNode& dead_node) const {
     // Clock skew must not make the offline time negative.
     const bool was_away = will && will->detached_at != 0;
     const Duration away(was_away ? std::max<WallMillis>(dead_node.lost_at - will->detached_at, 0) : 0);
-    dead_node.due.emplace_back(dead_node.lost + std::max(delay - away, Duration(0)), client_id);
+    dead_node.due.emplace(dead_node.lost + std::max(delay - away, Duration(0)), client_id);
   };
-  for (const auto& [client_id, value] : dead_node.rows) add(client_id, value);
-  const WillRows::Rows* rows = dead_node.replaced ? nullptr : rows_.of(dead_node.slot);
-  if (rows != nullptr) {
-    for (const auto& [client_id, value] : *rows) add(client_id, value);
-  }
-  std::sort(dead_node.due.begin(), dead_node.due.end(), std::greater<>());
+  Budget budget(Budget::scan_slice);
+  const auto scan = [&](const WillRows::Rows* rows, std::optional<std::string>& next) {
+    if (next && (rows == nullptr || scan_map(*rows, *next, budget, add))) next.reset();
+    return !next;
+  };
+  // Rows move from the table to the DeadNode, so this order misses none. Repetitions are no longer pending.
+  if (scan(dead_node.replaced ? nullptr : rows_.of(dead_node.slot), dead_node.unlisted_in_table))
+    scan(&dead_node.rows, dead_node.unlisted_in_rows);
 }
 
 void DeadWills::publish_due(const Life& life, DeadNode& dead_node, Now now) {
-  if (!dead_node.listed) list(dead_node);
+  list(dead_node);
   std::vector<ClientKey> taken;
   std::size_t count = 0;
-  while (!dead_node.due.empty() && dead_node.due.back().first <= now.mono && taken.size() < wills_per_tick) {
-    const std::string client_id = std::move(dead_node.due.back().second);
-    dead_node.due.pop_back();
+  while (!dead_node.due.empty() && dead_node.due.top().first <= now.mono && taken.size() < wills_per_tick) {
+    const std::string client_id = dead_node.due.top().second;
+    dead_node.due.pop();
     const ClientKey key = ports_.key_of(client_id);
     if (dead_node.pending.erase(key) == 0) continue;
     taken.push_back(key);

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <queue>
 #include <string>
 #include <string_view>
 #include <unordered_set>
@@ -123,6 +124,7 @@ class DeadWills {
     std::uint64_t published = 0;  ///< by this node, these included
     std::vector<ClientKey> clients;
   };
+  using Due = std::pair<TimePoint, std::string>;
   struct DeadNode {
     Slot slot;
     cluster::ClusterId cluster;
@@ -139,8 +141,10 @@ class DeadWills {
     bool replaced = false;  ///< it has restarted
     TimePoint opened{};     ///< TimePoint{}: not open
     std::map<std::string, Heir> heirs;
-    bool listed = false;
-    std::vector<std::pair<TimePoint, std::string>> due;  ///< the next one last
+    /// Where list() continues, in the table and then in `rows`; nothing: at the end.
+    std::optional<std::string> unlisted_in_table{std::in_place};
+    std::optional<std::string> unlisted_in_rows{std::in_place};
+    std::priority_queue<Due, std::vector<Due>, std::greater<>> due;
     std::deque<Unannounced> not_reported;
   };
 
@@ -154,6 +158,7 @@ class DeadWills {
   void open(const Life& life, DeadNode& dead_node, Now now);
   void close(const Life& life, DeadNode& dead_node);
   std::string heir(const DeadNode& dead_node) const;
+  /// Adds a slice of the wills to DeadNode::due.
   void list(DeadNode& dead_node) const;
   const std::string* find(const DeadNode& dead_node, const std::string& client_id) const;
   void publish_due(const Life& life, DeadNode& dead_node, Now now);
