@@ -52,7 +52,11 @@ class Upkeep final : public ControlPart {
     cluster_.clock_stepped(by, now);
     if (now.mono < settled_) return;
     tables_.clock_stepped(by);
-    delayed_.clock_stepped(by, now);
+    delayed_.clock_stepped(by);
+    const auto adjust = [this](Budget& budget, Now at) {
+      return delayed_.continue_clock_step(budget, at) && tables_.continue_clock_step(budget);
+    };
+    jobs_.run("adjusting times to the clock", adjust, now);
   }
   void tick(Now now) override {
     alarms_.set("cluster_links", links_alarm(cluster_), now);

@@ -85,8 +85,10 @@ class SharedRows {
     return std::string(value);
   }
   /// The local clock jumped forward by the given amount; expiring rows keep their remaining time. Calls the
-  /// visitor for each such row.
+  /// visitor for each such row. A large table may keep the visitor, and leave rows to continue_clock_step().
   virtual void clock_stepped(WallMillis, const Visit&) {}
+  /// True: all rows are adjusted.
+  virtual bool continue_clock_step(Budget&) { return true; }
   /// Drops unneeded tombstones and expired rows, and calls forgotten(key) for each.
   using Forgotten = std::function<void(std::string_view key)>;
   virtual void expire(WallMillis now, Deletions& deletions, const Forgotten& forgotten) = 0;

@@ -91,7 +91,7 @@ bool Delayed::any_due(Now now) const {
 
 void Delayed::tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish,
                    Now now) {
-  if (!alone && now.mono - started_ < meeting_time) return;
+  if (!unadjusted_.empty() || (!alone && now.mono - started_ < meeting_time)) return;
   std::size_t count = publishing_.size();
   const bool first = running_nodes.empty() || running_nodes.front() == config_.name;
   const WallMillis last = now.wall + clocks_.behind();
@@ -117,21 +117,39 @@ void Delayed::tick(const std::vector<std::string>& running_nodes, bool alone, co
 
 void Delayed::published(const std::string& key, bool committed, Now now) {
   publishing_.erase(key);
-  if (!waiting_.contains(key)) return;
+  if (rows_.find(key) == nullptr) return;
   if (committed) return write_(key, {}, now);
   refused_.insert(key);
   retry_at_ = now.mono + retry_pause;
 }
 
-void Delayed::clock_stepped(WallMillis by, Now now) {
-  for (const std::string& key : std::vector<std::string>(waiting_.begin(), waiting_.end())) {
-    const std::string* value = rows_.find(key);
-    const auto waiting = value == nullptr ? std::nullopt : decode(key, *value);
-    if (!waiting || waiting->node != config_.name || publishing_.contains(key)) continue;
-    write_(key_of(std::max<WallMillis>(waiting->due + by, 0), waiting->message->id()), std::string(*value),
-           now);
-    write_(key, {}, now);
+void Delayed::clock_stepped(WallMillis by) {
+  unadjusted_.push_back({0, std::exchange(waiting_, {})});
+  for (Unadjusted& messages : unadjusted_) messages.by += by;
+}
+
+bool Delayed::continue_clock_step(Budget& budget, Now now) {
+  for (; !unadjusted_.empty(); unadjusted_.pop_front()) {
+    for (auto& [by, keys] = unadjusted_.front(); !keys.empty(); keys.erase(keys.begin())) {
+      if (budget.exhausted()) return false;
+      budget.spend(Budget::heavy_row);
+      adjust(*keys.begin(), by, now);
+    }
   }
+  return true;
+}
+
+void Delayed::adjust(const std::string& key, WallMillis by, Now now) {
+  const std::string* value = rows_.find(key);
+  if (value == nullptr) return;
+  waiting_.insert(key);
+  const auto waiting = decode(key, *value);
+  if (!waiting || waiting->node != config_.name || publishing_.contains(key)) return;
+  const std::string adjusted = key_of(std::max<WallMillis>(waiting->due + by, 0), waiting->message->id());
+  // Two steps can cancel each other out.
+  if (adjusted == key) return;
+  write_(adjusted, std::string(*value), now);
+  write_(key, {}, now);
 }
 
 Cursor<DelayedMessage> Delayed::scan() const {
@@ -144,6 +162,8 @@ Cursor<DelayedMessage> Delayed::scan() const {
 }
 
 bool Delayed::erase(std::string_view id, Now now) {
+  Budget unlimited(SIZE_MAX);
+  continue_clock_step(unlimited, now);
   const auto it = std::find_if(waiting_.begin(), waiting_.end(),
                                [id](const std::string& key) { return id_of(key) == id; });
   if (it == waiting_.end()) return false;

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <set>
 #include <string>
 #include <string_view>
@@ -64,16 +65,25 @@ class Delayed {
   bool any_due(Now now) const;
 
   /// This node's clock was stepped forward: messages that it accepted keep their remaining delay.
-  void clock_stepped(WallMillis by, Now now);
+  /// Nothing is published until continue_clock_step() has returned true.
+  void clock_stepped(WallMillis by);
+  bool continue_clock_step(Budget& budget, Now now);
 
   /// Sorted by due time.
   Cursor<DelayedMessage> scan() const;
   std::vector<DelayedMessage> list() const { return all_rows(scan()); }
   /// False: there is none with this id.
   bool erase(std::string_view id, Now now);
-  std::size_t size() const { return waiting_.size(); }
+  std::size_t size() const { return rows_.size(); }
 
  private:
+  /// Keys that a clock step has taken out of `waiting_`. Some may have been deleted since.
+  struct Unadjusted {
+    WallMillis by = 0;
+    std::set<std::string> keys;
+  };
+  void adjust(const std::string& key, WallMillis by, Now now);
+
   const Config& config_;
   const Write write_;
   Logger log_;
@@ -81,6 +91,7 @@ class Delayed {
   std::set<std::string> waiting_;     ///< keys of live rows: time, then id
   std::set<std::string> publishing_;  ///< of those: submitted, not yet committed
   std::set<std::string> refused_;     ///< of those: not tried again before retry_at_
+  std::list<Unadjusted> unadjusted_;
   TimePoint retry_at_{};
   const TimePoint started_;
   const TakersClocks clocks_;

@@ -76,6 +76,7 @@ bool RetainedStore::put(std::string_view topic, cluster::RowStamp stamp, mqtt::M
   } else if (const Row& old = it->second; stamp <= old.stamp) {
     return false;
   } else {
+    adjust(*it);
     count(*it);
     if (!old.message) {
       tombstones_.remove(old.stamp, it->first);
@@ -105,6 +106,7 @@ bool RetainedStore::store(const mqtt::MessagePtr& message, cluster::RowStamp sta
 bool RetainedStore::apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) {
   if (value.empty()) {
     const auto it = on_deletion ? messages_.find(key) : messages_.end();
+    if (it != messages_.end()) adjust(*it);
     if (it != messages_.end() && it->second.message && it->second.stamp < stamp)
       on_deletion(it->second.message, it->second.stamp, stamp);
     return put(key, stamp, {});
@@ -112,6 +114,7 @@ bool RetainedStore::apply(std::string_view key, cluster::RowStamp stamp, std::st
   auto message = mqtt::Message::decode(value);
   if (message && (*message)->will() != mqtt::WillKind::none && on_will) {
     const auto it = messages_.find(key);
+    if (it != messages_.end()) adjust(*it);
     const Row previous = it == messages_.end() ? Row{} : it->second;
     if (previous.stamp < stamp) on_will(*message, previous.message, previous.stamp);
   }
@@ -137,6 +140,7 @@ bool RetainedStore::scan_buckets(const cluster::BucketSet& buckets, std::string&
   std::string value;
   return scan_map(messages_, next, budget, [&](const std::string& topic, const Row& row) {
     if (!buckets[cluster::bucket_of(topic)]) return;
+    if (!unadjusted_.empty()) adjust(*messages_.find(topic));
     value.clear();
     if (row.message) row.message->encode(value);
     visit(topic, row.stamp, value);
@@ -145,7 +149,9 @@ bool RetainedStore::scan_buckets(const cluster::BucketSet& buckets, std::string&
 
 mqtt::MessagePtr RetainedStore::find(std::string_view topic) const {
   const auto it = messages_.find(topic);
-  return it == messages_.end() ? mqtt::MessagePtr() : it->second.message;
+  if (it == messages_.end()) return {};
+  adjust(*it);
+  return it->second.message;
 }
 
 Cursor<mqtt::MessagePtr> RetainedStore::scan(std::string_view filter, WallMillis now) const {
@@ -163,6 +169,7 @@ bool RetainedStore::advance(std::string_view filter, WallMillis now, std::string
   constexpr std::size_t seek_units = 2;
   auto it = messages_.lower_bound(next);
   while (it != messages_.end() && !budget.exhausted()) {
+    adjust(*it);
     const auto& [topic, row] = *it++;
     budget.spend(1, topic.size() + filter.size());
     const ScanMove move = filter.empty() ? ScanMove::match : scan_move(filter, topic, next);
@@ -180,17 +187,37 @@ bool RetainedStore::advance(std::string_view filter, WallMillis now, std::string
 }
 
 void RetainedStore::clock_stepped(WallMillis by, const Visit& changed) {
-  std::string value;
-  for (const auto& [end, topic] : std::exchange(ends_, {})) {
-    const auto it = messages_.find(topic);
-    mqtt::MessageParts parts = it->second.message->parts();
-    parts.created_at += by;
-    if (on_replace) on_replace(*it->second.message);
-    it->second.message = mqtt::Message::make(parts);
-    ends_.emplace(end + by, it->first);
-    value.clear();
-    it->second.message->encode(value);
-    changed(topic, it->second.stamp, value);
+  on_adjusted_ = changed;
+  if (!ends_.empty()) unadjusted_.push_back({0, std::exchange(ends_, {})});
+  for (Unadjusted& messages : unadjusted_) messages.by += by;
+  Budget budget(Budget::scan_slice);
+  continue_clock_step(budget);
+}
+
+bool RetainedStore::continue_clock_step(Budget& budget) {
+  while (!unadjusted_.empty() && !budget.exhausted()) {
+    const auto& item = *messages_.find(unadjusted_.front().ends.begin()->second);
+    budget.spend(Budget::heavy_row, item.second.message->payload().size());
+    adjust(item);
+  }
+  return unadjusted_.empty();
+}
+
+void RetainedStore::adjust(const Messages::value_type& item) const {
+  const auto& [topic, row] = item;
+  if (unadjusted_.empty() || !row.message) return;
+  const std::optional<WallMillis> end = end_of(*row.message);
+  for (auto it = unadjusted_.begin(); end && it != unadjusted_.end(); ++it) {
+    if (it->ends.erase({*end, topic}) == 0) continue;
+    mqtt::MessageParts parts = row.message->parts();
+    parts.created_at += it->by;
+    ends_.emplace(*end + it->by, topic);
+    if (it->ends.empty()) unadjusted_.erase(it);
+    if (on_replace) on_replace(*row.message);
+    row.message = mqtt::Message::make(parts);
+    std::string value;
+    row.message->encode(value);
+    return on_adjusted_(topic, row.stamp, value);
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <list>
 #include <map>
 #include <optional>
 #include <set>
@@ -77,16 +78,26 @@ class RetainedStore final : public cluster::SharedRows {
   cluster::RowLife life_of(std::string_view key, std::string_view value) const override;
   std::string in_our_time(std::string_view key, std::string_view value, WallMillis ahead) const override;
   void clock_stepped(WallMillis by, const Visit& changed) override;
+  bool continue_clock_step(Budget& budget) override;
   /// Visits only tombstones and expired messages.
   void expire(WallMillis now, cluster::Deletions& deletions, const Forgotten& forgotten) override;
 
  private:
   struct Row {
     cluster::RowStamp stamp;
-    mqtt::MessagePtr message;  ///< nullptr: a tombstone
+    mutable mqtt::MessagePtr message;  ///< nullptr: a tombstone
   };
   using Messages = std::map<std::string, Row, TopicOrder>;
 
+  using Ends = std::set<std::pair<WallMillis, std::string_view>>;
+  /// Messages whose times are still those from before a clock step.
+  struct Unadjusted {
+    WallMillis by = 0;
+    Ends ends;
+  };
+
+  /// Precedes every use of a row's message, so readers cannot tell how far a clock step has come.
+  void adjust(const Messages::value_type& item) const;
   /// Returns nothing for a message that never expires.
   std::optional<WallMillis> end_of(const mqtt::Message& message) const;
   /// Adds the row to the totals, or removes it.
@@ -102,7 +113,9 @@ class RetainedStore final : public cluster::SharedRows {
   std::size_t dollar_topics_ = 0;  ///< messages that `#` does not match
   Tombstones tombstones_;
   /// Messages that expire; the topic is the key in messages_.
-  std::set<std::pair<WallMillis, std::string_view>> ends_;
+  mutable Ends ends_;
+  mutable std::list<Unadjusted> unadjusted_;
+  Visit on_adjusted_;
   cluster::BucketDigests digests_{};
   std::uint64_t sum_ = 0;
 };

@@ -31,6 +31,7 @@ class DurableTables {
   std::uint64_t save(std::string_view key, cluster::RowStamp stamp, std::string_view value);
   /// As SharedRows::clock_stepped(), in memory and on disk.
   void clock_stepped(WallMillis by);
+  bool continue_clock_step(Budget& budget) { return tables_.continue_clock_step(budget); }
   /// Drops expired rows and unneeded tombstones, in memory and on disk.
   /// Returns the number of rows dropped; see Tombstones::sweep_max.
   std::size_t expire(WallMillis now, cluster::Deletions& deletions);

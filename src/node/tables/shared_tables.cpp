@@ -1,5 +1,7 @@
 #include "node/tables/shared_tables.hpp"
 
+#include <algorithm>
+
 namespace meshmq::node {
 
 std::string SharedTables::key_of(SharedTable table, std::string_view key) {
@@ -90,11 +92,16 @@ bool SharedTables::scan_buckets(const cluster::BucketSet& buckets, std::string& 
 
 void SharedTables::clock_stepped(WallMillis by, const Visit& changed) {
   for (const auto& [id, rows] : tables_) {
-    rows->clock_stepped(by,
-                        [&, id = id](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
-                          changed(key_of(static_cast<SharedTable>(id), key), stamp, value);
-                        });
+    rows->clock_stepped(
+        by, [changed, id = id](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
+          changed(key_of(static_cast<SharedTable>(id), key), stamp, value);
+        });
   }
+}
+
+bool SharedTables::continue_clock_step(Budget& budget) {
+  return std::ranges::all_of(tables_,
+                             [&](const auto& item) { return item.second->continue_clock_step(budget); });
 }
 
 void SharedTables::expire(WallMillis now, cluster::Deletions& deletions, const Forgotten& forgotten) {
