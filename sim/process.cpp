@@ -178,6 +178,7 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
     worker_.work(process_.now());
     worker_.end_of_turn(process_.now());
     for (const auto& [id, c] : connections_) flush(c);
+    if (worker_.has_work()) run([](node::Worker&, Now) {});
   }
 
   Process& process_;

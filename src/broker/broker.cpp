@@ -32,10 +32,10 @@ struct Broker::Parts {
   SessionLife life{world, publishing, presence};
   Closing closing{world, life};
   Hooking hooking{world, publishing, closing};
-  Subscribing subscribing{world, closing};
   Authenticating authenticating{world, closing};
   Timekeeping timekeeping{world, closing};
   Authorizing authorizing{world, closing, life, timekeeping};
+  Subscribing subscribing{world, closing, authorizing};
   Connecting connecting{world, subscribing, life, closing, authenticating, presence, timekeeping};
   SessionTransfer transfer{world, life, closing, subscribing};
   UnusedZones unused_zones{world, life, transfer};
@@ -147,6 +147,9 @@ Observation& Broker::observation() {
 Explaining Broker::explaining() {
   return Explaining(parts_->world, parts_->publishing);
 }
+PacedJobs& Broker::jobs() {
+  return parts_->world.paced;
+}
 const Metrics& Broker::metrics() const {
   return parts_->world.metrics;
 }
@@ -171,7 +174,7 @@ Evictions Broker::take_evictions() {
 
 void Broker::subscribe_done(SubscribeToken token, std::vector<std::vector<mqtt::MessagePtr>> retained,
                             Now now, std::span<const std::size_t> refused) {
-  if (parts_->transfer.routes_done(token)) return;
+  if (parts_->world.paced.answered(token) || parts_->transfer.routes_done(token)) return;
   parts_->subscribing.done(token, std::move(retained), refused, now);
 }
 
@@ -188,7 +191,7 @@ void Broker::work(Now now) {
   parts_->world.journal.run_waiters(now);
   parts_->timekeeping.end_slow_clients(now);
   parts_->pacing.work(now);
-  parts_->life.work();
+  if (parts_->world.paced.has_work()) parts_->world.paced.run_slice(now);
   if (!parts_->world.jobs.idle()) parts_->world.jobs.run_slice(now);
   if (parts_->world.queues) parts_->queues.work(now);
   if (parts_->world.observation.events.has_outputs()) parts_->publishing.emit_events(now);
@@ -196,7 +199,7 @@ void Broker::work(Now now) {
 
 bool Broker::has_work() const {
   if (!parts_->world.jobs.idle()) return true;
-  return parts_->life.has_work() || parts_->world.delivery.overload().any() ||
+  return parts_->world.paced.has_work() || parts_->world.delivery.overload().any() ||
          parts_->world.journal.has_due_waiters() || parts_->world.observation.events.has_outputs() ||
          (parts_->world.queues && parts_->queues.has_work());
 }
@@ -208,6 +211,7 @@ void Broker::tick(Now now) {
   parts_->pacing.tick(now);
   parts_->publishing.release_held(now);
   parts_->life.tick(now);
+  parts_->world.paced.tick(now);
   for (const ConnId hung : parts_->world.shared.stranded().tick(now))
     parts_->closing.fail_hung(hung, "no PUBACK within broker.shared_ack_timeout", now);
   parts_->transfer.tick(now);

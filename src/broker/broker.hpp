@@ -33,6 +33,7 @@ class Explaining;
 class Hooking;
 class Lanes;
 class Observation;
+class PacedJobs;
 class Pacing;
 class Publishing;
 class Queues;
@@ -91,6 +92,7 @@ class Broker {
   Queues& queues();             ///< declared queues and their consumers
   Observation& observation();   ///< traces, topic metrics, latencies
   Explaining explaining();      ///< whether and why a message would reach a client
+  PacedJobs& jobs();            ///< long work on sessions
   const Metrics& metrics() const;
   /// The evictions since the last call.
   Evictions take_evictions();

@@ -168,13 +168,19 @@ Stats Clients::stats() const {
           world_.subscriptions.size() - of_lanes + world_.groups.size(), world_.groups.size()};
 }
 
-std::vector<std::pair<std::string, std::size_t>> Clients::movable_sessions() const {
-  std::vector<std::pair<std::string, std::size_t>> movable;
-  world_.sessions.for_each([&](const Session& session) {
+void Clients::movable_sessions(std::function<void(Movable, bool)> take, Now now) {
+  const auto found = std::make_shared<Movable>();
+  const auto add = [found](const Session& session) {
     if (!session.online && !session.will && session.expiry_s != 0)
-      movable.emplace_back(session.client_id.str(), session.queue ? session.queue->bytes() : 0);
-  });
-  return movable;
+      found->emplace_back(session.client_id.str(), session.queue ? session.queue->bytes() : 0);
+  };
+  auto step = [found, take = std::move(take), pass = session_pass(world_.sessions, add, [](Now) {})](
+                  Budget& budget, Now at) {
+    const bool last = pass(budget, at);
+    take(std::exchange(*found, {}), last);
+    return last;
+  };
+  world_.paced.run("listing movable sessions", std::move(step), now);
 }
 
 bool Clients::has_session(std::string_view client_id) const {
@@ -250,26 +256,36 @@ void Clients::turn_away(bool on) {
   world_.turns_away = on;
 }
 
-std::size_t Clients::send_away(std::size_t count, Now now) {
-  std::size_t sent = 0;
-  if (count == 0) return sent;
-  world_.channels.for_each([&](Channel& channel) {
-    if (sent == count || channel.state != ChannelState::connected) return;
-    closing_.close(channel, CloseReason::evacuated, ReasonCode::use_another_server, now);
-    ++sent;
-  });
-  return sent;
+void Clients::send_away(std::size_t count, Now now, std::function<void(std::size_t)> done) {
+  const auto sent = std::make_shared<std::size_t>(0);
+  const auto close = [this, sent, count](Channel& channel, Now at) {
+    if (*sent == count || channel.state != ChannelState::connected) return;
+    closing_.close(channel, CloseReason::evacuated, ReasonCode::use_another_server, at);
+    ++*sent;
+  };
+  auto step = [sent, count, done = std::move(done), pass = channel_pass(world_.channels, close)](
+                  Budget& budget, Now at) {
+    if (!pass(budget, at) && *sent != count) return false;
+    done(*sent);
+    return true;
+  };
+  // Not paced: the evacuation has its own rate, and a fenced node's disk hangs.
+  world_.jobs.run("closing connections", std::move(step), now);
 }
 
-std::vector<std::string> Clients::shut_down(Now now) {
-  std::vector<std::string> persistent;
-  world_.channels.for_each([&](Channel& channel) {
+void Clients::shut_down(Now now, std::function<void(std::vector<std::string>)> done) {
+  const auto persistent = std::make_shared<std::vector<std::string>>();
+  const auto close = [this, persistent](Channel& channel, Now at) {
     if (!is_open(channel.state) && channel.state != ChannelState::waiting) return;
     if (channel.session != nullptr && channel.session->expiry_s != 0)
-      persistent.push_back(channel.session->client_id.str());
-    closing_.close(channel, CloseReason::shutting_down, ReasonCode::server_shutting_down, now);
-  });
-  return persistent;
+      persistent->push_back(channel.session->client_id.str());
+    closing_.close(channel, CloseReason::shutting_down, ReasonCode::server_shutting_down, at);
+  };
+  const auto report = [persistent, done = std::move(done)](Now) {
+    if (done) done(std::move(*persistent));
+  };
+  world_.paced.run("shutting down", followed_by(channel_pass(world_.channels, close), report), now);
+  world_.paced.hurry();
 }
 
 }  // namespace meshmq::broker

@@ -34,7 +34,9 @@ class Clients {
   Stats stats() const;
   bool has_session(std::string_view client_id) const;
   /// The lanes, and the offline sessions without a pending will: their client ids and queued bytes.
-  std::vector<std::pair<std::string, std::size_t>> movable_sessions() const;
+  using Movable = std::vector<std::pair<std::string, std::size_t>>;
+  /// Lists them in a job; `take` gets each slice.
+  void movable_sessions(std::function<void(Movable, bool last)> take, Now now);
 
   /// Ends the connection and the session. False: there is no such client.
   bool kick(std::string_view client_id, Now now);
@@ -49,11 +51,10 @@ class Clients {
   void turn_away(bool on);
   /// Drops all wills, closes all connections and refuses new ones, or ends that.
   void pause(bool on, Now now);
-  /// Closes up to `count` connections, with 0x9C for MQTT 5 clients. Returns how many; sessions are kept.
-  std::size_t send_away(std::size_t count, Now now);
-  /// Closes all connections; MQTT 5 clients receive 0x8B ([MQTT5 3.14.2.1]). Returns the client ids of their
-  /// persistent sessions.
-  std::vector<std::string> shut_down(Now now);
+  /// Closes up to `count` connections in a job, with 0x9C for MQTT 5 clients. `done` gets their number; sessions are kept.
+  void send_away(std::size_t count, Now now, std::function<void(std::size_t)> done);
+  /// Closes all connections in a job; MQTT 5 clients receive 0x8B ([MQTT5 3.14.2.1]). `done` gets the client ids of their persistent sessions.
+  void shut_down(Now now, std::function<void(std::vector<std::string>)> done = {});
 
  private:
   Channel* connected(std::string_view client_id);

@@ -5,6 +5,7 @@
 
 #include "broker/channel/passes.hpp"
 #include "broker/channel/refusal_reasons.hpp"
+#include "broker/channel/subscribe/subscribing.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -52,15 +53,30 @@ bool Authorizing::holds_back(Channel& channel, mqtt::PacketType type, mqtt::Deco
     const Use use{topic_of(channel, packet, now), {packet.qos, packet.retain}};
     return !use.first.empty() && awaits_topics(channel, action, {&use, 1}, now);
   }
+  const mqtt::Subscribe& packet = *std::get_if<mqtt::Subscribe>(&decoder.packet());
+  return !Subscribing::takes_parts(packet) && awaits_filters(channel, packet.subscriptions, now);
+}
+
+bool Authorizing::holds_back(Channel& channel, std::span<const mqtt::Subscription> part,
+                             std::function<void()> retry, Now now) {
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  if (cached_auth == nullptr || cached_auth->expired || cached_auth->rights.superuser) return false;
+  if (!cached_auth->asks_about_topics() || !awaits_filters(channel, part, now)) return false;
+  if (channel.state == ChannelState::connected) retries_[token_for(channel)] = std::move(retry);
+  return true;
+}
+
+bool Authorizing::awaits_filters(Channel& channel, std::span<const mqtt::Subscription> subscriptions,
+                                 Now now) {
   std::vector<Use> filters;
-  for (const mqtt::Subscription& wanted : std::get_if<mqtt::Subscribe>(&decoder.packet())->subscriptions) {
+  for (const mqtt::Subscription& wanted : subscriptions) {
     const auto shared = topic::parse_shared(wanted.filter);
     filters.emplace_back(
         shared ? acl_filter_of(*shared, world_.queues.get(), channel.session->mountpoint()) : wanted.filter,
         AclFlags{wanted.qos});
   }
   std::sort(filters.begin(), filters.end());
-  return awaits_topics(channel, action, filters, now);
+  return awaits_topics(channel, AclAction::subscribe, filters, now);
 }
 
 std::string_view Authorizing::topic_of(const Channel& channel, const mqtt::Publish& packet, Now now) const {
@@ -247,6 +263,7 @@ void Authorizing::answered(AdmissionToken token, const Admission& admission, Now
     }
     world_.sender.resume(*channel, PauseReason::access);
   }
+  if (const auto retry = retries_.extract(token)) retry.mapped()();
   tick(now);
 }
 

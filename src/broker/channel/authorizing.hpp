@@ -25,6 +25,9 @@ class Authorizing {
 
   /// Whether the packet in `decoder` cannot be handled now. If so, the channel has been paused or closed.
   bool holds_back(Channel& channel, mqtt::PacketType type, mqtt::Decoder& decoder, Now now);
+  /// The same for one part of a large SUBSCRIBE; `retry` follows the backend's response. If false, the verdicts are valid for the current step only.
+  bool holds_back(Channel& channel, std::span<const mqtt::Subscription> part, std::function<void()> retry,
+                  Now now);
   /// Whether a response from AdmissionPort belongs to answered().
   static bool owns(AdmissionToken token) { return (token.value & own_token) != 0; }
   void answered(AdmissionToken token, const Admission& admission, Now now);
@@ -41,6 +44,7 @@ class Authorizing {
   static AdmissionToken token_for(const Channel& channel);
   Channel* channel_of(AdmissionToken token) const;
   bool awaits_acl(Channel& channel, AclAction action, Now now);
+  bool awaits_filters(Channel& channel, std::span<const mqtt::Subscription> subscriptions, Now now);
   using Use = CachedAuthorization::TopicKey<std::string_view>;
   bool awaits_topics(Channel& channel, AclAction action, std::span<const Use> topics, Now now);
   /// The topic that PublishChecks will authorize; empty if an earlier check rejects the packet.
@@ -60,6 +64,7 @@ class Authorizing {
   Timekeeping& timekeeping_;
   std::multimap<TimePoint, AdmissionToken> queue_;
   std::set<AdmissionToken> background_;
+  std::map<AdmissionToken, std::function<void()>> retries_;
 };
 
 }  // namespace meshmq::broker

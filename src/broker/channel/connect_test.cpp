@@ -351,11 +351,16 @@ TEST(Evacuation, ClientsAreToldToUseAnotherServer) {
   auto& v3 = h.connect("b", Version::v3_1_1);
   auto& small = h.connect({.version = Version::v5, .client_id = "c", .packet_bytes_max = 30});
   h.broker.clients().turn_away(true);
-  EXPECT_EQ(h.broker.clients().send_away(0, h.now), 0U);
-  EXPECT_EQ(h.broker.clients().send_away(2, h.now), 2U);
+  const auto send_away = [&](std::size_t count) {
+    std::size_t sent = SIZE_MAX;
+    h.broker.clients().send_away(count, h.now, [&](std::size_t closed) { sent = closed; });
+    return sent;
+  };
+  EXPECT_EQ(send_away(0), 0U);
+  EXPECT_EQ(send_away(2), 2U);
   EXPECT_EQ(v5.receives(), lines("DISCONNECT reason=9c server='b:1883'", "closed: evacuated"));
   EXPECT_EQ(v3.receives(), lines("closed: evacuated"));
-  EXPECT_EQ(h.broker.clients().send_away(5, h.now), 1U);
+  EXPECT_EQ(send_away(5), 1U);
   EXPECT_EQ(small.receives(), lines("DISCONNECT reason=9c", "closed: evacuated"));
   EXPECT_EQ(h.connecting({.version = Version::v5, .client_id = "d"}).receives(),
             lines("CONNACK reason=9c server='b:1883'", "closed: evacuated"));

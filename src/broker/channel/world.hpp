@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string_view>
 
@@ -14,6 +15,7 @@
 #include "broker/channel/ack_queue.hpp"
 #include "broker/channel/channel_table.hpp"
 #include "broker/channel/consumer_events.hpp"
+#include "broker/channel/paced_jobs.hpp"
 #include "broker/channel/packet_sender.hpp"
 #include "broker/channel/timer_wheel.hpp"
 #include "broker/contract/config.hpp"
@@ -109,6 +111,14 @@ struct World {
   /// Each call of Router::subscribe() needs one.
   SubscribeToken next_subscribe_token() { return SubscribeToken(++last_subscribe.value); }
   SubscribeToken last_subscribe;
+
+  PacedJobs paced{config, journal, [this] {
+                    const SubscribeToken token = next_subscribe_token();
+                    node.router.subscribe(token, {});
+                    return token;
+                  }};
+  /// The client ids whose sessions are in SubscriptionStaging, and the CONNECTs that wait for them.
+  std::map<std::string, std::vector<std::function<void(Now)>>, std::less<>> staging;
 };
 
 /// Why a connection must be closed. The text is for the log, and is a literal.

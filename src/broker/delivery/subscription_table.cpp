@@ -33,6 +33,12 @@ SubscriptionTable::Subscribed SubscriptionTable::subscribe(Session& session, std
   return {list, is_new, add_route};
 }
 
+void SubscriptionTable::hand_over(Session& from, Session& to) {
+  MESHMQ_ASSERT(to.subscriptions.empty() && !from.listed && !to.listed, "the counts stay as they are");
+  std::swap(from.subscriptions, to.subscriptions);
+  for (const SubscriptionRef& ref : to.subscriptions) (*ref.list)[ref.index].session = &to;
+}
+
 bool SubscriptionTable::add(Session& session, SubscriberList& list, SubscriptionOptions options) {
   if (Subscriber* known = find(session, list)) {
     known->options = options;

@@ -90,6 +90,9 @@ class SubscriptionTable {
   Subscribed subscribe(Session& session, std::string_view filter, SubscriptionOptions options,
                        SubscribeToken token);
 
+  /// Passes all subscriptions on. `to` must have none, and neither session is Session::listed.
+  static void hand_over(Session& from, Session& to);
+
   enum class Unsubscribed { not_found, others_remain, was_last };
   Unsubscribed unsubscribe(Session& session, std::string_view filter);
   /// Ends one subscription of the session, the last of its list; `filter` becomes its text if nobody else has

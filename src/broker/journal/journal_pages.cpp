@@ -9,6 +9,11 @@ namespace meshmq::broker {
 
 namespace {
 
+void end_queue_stream(Session& session) {
+  const std::unique_ptr<QueueStream> stream = std::move(session.journal->stream);
+  if (stream && !stream->retained.empty()) session.retained_backlog->put_back(std::move(stream->retained));
+}
+
 /// A session that has moved or restarted remembers this many paged-in QoS 2 messages; see remember_waiting().
 constexpr std::size_t paged_in_ids_max = 100'000;
 
@@ -128,7 +133,7 @@ bool SessionJournal::load_all(Session& session) {
   if (!session.journal) return true;
   JournalState& state = *session.journal;
   state.pinned = true;
-  state.stream.reset();
+  end_queue_stream(session);
   if (!session.has_paged()) return true;
   if (state.reading) return false;
   PageBuilder page{{SIZE_MAX, SIZE_MAX}};
@@ -142,7 +147,7 @@ bool SessionJournal::load_all(Session& session) {
 void SessionJournal::unpin(Session& session) {
   if (!session.journal) return;
   session.journal->pinned = false;
-  session.journal->stream.reset();
+  end_queue_stream(session);
   session.journal->recent = {};
   if (!session.online) page_out(session);
 }
@@ -170,6 +175,7 @@ void SessionJournal::read_rows(const Session& session, std::vector<RowNumber> ro
 
 void SessionJournal::begin_stream(Session& session) {
   unpin(session);
+  if (!session.queue) session.queue = std::make_unique<MessageQueue>();
   session.journal->stream = std::make_unique<QueueStream>();
   page_out(session);
 }

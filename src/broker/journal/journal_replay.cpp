@@ -362,23 +362,34 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
   loaded.replayed.head_changed = was_connected;
 }
 
-Replayed JournalReplay::finish(Now now) {
+void JournalReplay::end_loading(Now now) {
+  ended_at_ = now;
+  backlog_bytes_ = 0;
   give_messages();
   for (auto& [session, outgoing] : std::exchange(backlog_, {})) {
     if (Loading* owner = loading(session)) owner->queue.push(std::move(outgoing));
   }
   by_client_ = {};
   // Sessions were allocated in the order of their numbers, and are traversed several times from here on.
-  std::vector<std::pair<RowNumber, std::unique_ptr<Loading>>> in_order;
-  in_order.reserve(sessions_.size());
-  for (auto& [number, loaded] : sessions_) in_order.emplace_back(number, std::move(loaded));
-  std::ranges::sort(in_order, {}, [](const auto& item) { return item.first; });
-  result_.sessions.reserve(in_order.size());
-  for (auto& [number, loaded] : in_order) {
-    complete(*loaded, now);
-    result_.sessions.push_back(std::move(loaded->replayed));
-    loaded.reset();
+  incomplete_.reserve(sessions_.size());
+  for (auto& [number, loaded] : sessions_) incomplete_.emplace_back(number, std::move(loaded));
+  std::ranges::sort(incomplete_, std::greater(), [](const auto& item) { return item.first; });
+  result_.sessions.reserve(incomplete_.size());
+}
+
+bool JournalReplay::complete_sessions(Budget& budget, Now now) {
+  if (!ended_at_) end_loading(now);
+  for (; !incomplete_.empty() && !budget.exhausted(); incomplete_.pop_back(), budget.spend(1)) {
+    Loading& loaded = *incomplete_.back().second;
+    complete(loaded, *ended_at_);
+    result_.sessions.push_back(std::move(loaded.replayed));
   }
+  return incomplete_.empty();
+}
+
+Replayed JournalReplay::finish(Now now) {
+  Budget unlimited(SIZE_MAX);
+  complete_sessions(unlimited, now);
   return std::move(result_);
 }
 

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/cursor.hpp"
 #include "base/hash.hpp"
 #include "base/time.hpp"
 #include "broker/journal/journal_rows.hpp"
@@ -91,6 +92,8 @@ class JournalReplay {
   const ReplayedSession* find(std::string_view client_id) const;
   /// Drops the session, because a newer one of this client is stored elsewhere.
   void discard(std::string_view client_id);
+  /// Does a slice of the work of finish(), and only those two may follow. True: none is left.
+  bool complete_sessions(Budget& budget, Now now);
   /// Call once, after the last row.
   Replayed finish(Now now);
 
@@ -131,6 +134,7 @@ class JournalReplay {
   bool give(JournalReceiver receiver, bool exclusive);
   void enqueue(Loading& owner, Outgoing outgoing, bool exclusive);
   void add_to_backlog(RowNumber session, Outgoing outgoing);
+  void end_loading(Now now);
   void complete(Loading& loaded, Now now) const;
 
   PageSize front_;
@@ -146,6 +150,8 @@ class JournalReplay {
   std::vector<Ungiven> ungiven_;
   std::vector<JournalReceiver> receivers_;
   std::unordered_set<std::uint64_t> qos2_record_ids_;
+  std::optional<Now> ended_at_;                                             ///< one time for all sessions
+  std::vector<std::pair<RowNumber, std::unique_ptr<Loading>>> incomplete_;  ///< the next one last
   Replayed result_;
 };
 

@@ -37,9 +37,9 @@ Session* SessionJournal::find(RowNumber number) const {
   return sessions_.find(number);
 }
 
-void SessionJournal::open(Session& session) {
+void SessionJournal::open(Session& session, RowNumber number) {
   auto state = std::make_unique<JournalState>();
-  state->number = state->last_row = next_row();
+  state->number = state->last_row = number;
   reopen(session, std::move(state));
   add_inflight(session);
   if (!session.queue) return;
@@ -104,11 +104,21 @@ void SessionJournal::change_window(Session& session, Urgency urgency) {
   list(*session.journal, urgency);
 }
 
-void SessionJournal::subscribe(Session& session, std::string_view filter, std::uint32_t options) {
-  if (!session.journal) return;
+void SessionJournal::write_subscription(RowNumber session, std::string_view filter, std::uint32_t options) {
   std::string value = new_row_value();
   ByteWriter(value).u32(options);
-  next_.rows.push_back({row_key(RowKind::subscription, session.journal->number, filter), std::move(value)});
+  next_.rows.push_back({row_key(RowKind::subscription, session, filter), std::move(value)});
+  urgent_ = true;
+}
+
+void SessionJournal::erase_subscription(RowNumber session, std::string_view filter) {
+  next_.rows.push_back({row_key(RowKind::subscription, session, filter)});
+  urgent_ = true;
+}
+
+void SessionJournal::subscribe(Session& session, std::string_view filter, std::uint32_t options) {
+  if (!session.journal) return;
+  write_subscription(session.journal->number, filter, options);
   list(*session.journal, session.online ? Urgency::awaited : Urgency::urgent);
 }
 
@@ -122,7 +132,7 @@ void SessionJournal::unsubscribe(Session& session, std::string_view filter) {
   // A newer filter that overlaps this one continues it without a gap.
   if (session.arrival && !std::exchange(session.arrival->new_subscriptions, {}).empty()) change_head(session);
   if (!session.journal) return;
-  next_.rows.push_back({row_key(RowKind::subscription, session.journal->number, filter)});
+  erase_subscription(session.journal->number, filter);
   list(*session.journal, session.online ? Urgency::awaited : Urgency::urgent);
 }
 

@@ -48,10 +48,16 @@ class SessionJournal {
   void begin(RowNumber first, std::uint16_t step);
   bool begun() const { return step_ != 0; }
   bool stuck() const { return stuck_; }
+  std::size_t unbatched_rows() const { return next_.rows.size(); }
   std::size_t size() const { return sessions_.size(); }
 
   // --- sessions; their subscriptions are written and erased by the caller
-  void open(Session& session);
+  void open(Session& session) { open(session, reserve_number()); }
+  /// Subscription rows may be written before their session is opened, and erased after it is closed: replay drops those without a head.
+  RowNumber reserve_number() { return next_row(); }
+  void open(Session& session, RowNumber number);
+  void write_subscription(RowNumber session, std::string_view filter, std::uint32_t options);
+  void erase_subscription(RowNumber session, std::string_view filter);
   /// For a session that was replayed from the journal.
   void reopen(Session& session, std::unique_ptr<JournalState> state,
               const std::vector<DedupId>& dedup_ids = {});

@@ -47,6 +47,8 @@ struct QueueStream {
   bool requested = false;
   bool at_end = false;                          ///< the last page has been requested
   std::optional<std::vector<Outgoing>> page{};  ///< read, and not yet sent
+  /// Copied from the session's RetainedBacklog, which gets them back when the stream ends.
+  Ring<Outgoing> retained{};
 };
 
 struct JournalState {

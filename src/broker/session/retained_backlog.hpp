@@ -67,9 +67,22 @@ class RetainedBacklog {
     --size_;
     return waiting_.pop_front();
   }
+  /// Undoes pop_front() for these messages, in constant time.
+  void put_back(Ring<Outgoing> popped) {
+    first_ -= popped.size();
+    size_ += popped.size();
+    batches_.emplace_front(std::vector<mqtt::MessagePtr>(), Prepare(), nullptr).followers =
+        std::exchange(waiting_, std::move(popped));
+  }
+  /// Frees up to `count` prepared messages before destruction. True: none are left at the front.
+  bool release(std::size_t count) {
+    for (; count > 0 && !waiting_.empty(); --count) (void)pop_front();
+    return waiting_.empty();
+  }
   /// Prepares all messages, and drops what is out of date.
   void compact() {
     RetainedBacklog rest;
+    rest.first_ = first_;
     while (next() != nullptr) rest.push_back(pop_front());
     *this = std::move(rest);
   }

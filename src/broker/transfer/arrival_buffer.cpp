@@ -62,7 +62,13 @@ void ArrivalBuffer::forget_old_ids(Session& session, Now now) const {
 
 void ArrivalBuffer::tick(Now now) {
   if (holding_.copies != 0) forget_released();
-  while (!buffering_.empty() && buffering_.front().first <= now.mono) {
+  if ((!buffering_.empty() || !lingering_.empty()) && !std::exchange(handling_due_, true))
+    world_.jobs.run("arrival deadlines", std::bind_front(&ArrivalBuffer::handle_due, this), now);
+}
+
+bool ArrivalBuffer::handle_due(Budget& budget, Now now) {
+  for (; !buffering_.empty() && buffering_.front().first <= now.mono; budget.spend(1)) {
+    if (budget.exhausted()) return false;
     Session* session = world_.sessions.find(buffering_.front().second);
     buffering_.pop_front();
     if (session == nullptr || !is_due(*session, now) || !is_relayed_to(*session)) continue;
@@ -70,7 +76,8 @@ void ArrivalBuffer::tick(Now now) {
     const bool in_promotion = awaits_hints(*session) && session->arrival->former_owners.is_dormant();
     in_promotion ? begin(*session, now) : drain(*session, now);
   }
-  while (!lingering_.empty() && lingering_.front().first <= now.mono) {
+  for (; !lingering_.empty() && lingering_.front().first <= now.mono; budget.spend(1)) {
+    if (budget.exhausted()) return false;
     Session* session = world_.sessions.find(lingering_.front().second);
     if (session != nullptr && session->moving == Moving::settled && is_due(*session, now)) {
       release_held(*session, now);
@@ -80,6 +87,8 @@ void ArrivalBuffer::tick(Now now) {
     }
     lingering_.pop_front();
   }
+  handling_due_ = false;
+  return true;
 }
 
 // ---------------------------------------------------------------- messages

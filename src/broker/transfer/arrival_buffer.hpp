@@ -80,9 +80,12 @@ class ArrivalBuffer {
   /// False: a limit is reached, and the caller delivers the message.
   bool hold(Session& session, Outgoing outgoing, Now now);
   void forget_released();
+  /// False: more deadlines are due.
+  bool handle_due(Budget& budget, Now now);
 
   World& world_;
   Holding holding_;
+  bool handling_due_ = false;
   /// When arriving sessions stop buffering, unless they have arrived again since.
   std::deque<std::pair<TimePoint, std::string>> buffering_;
   /// When completed arrivals are forgotten, because no late copy can come any more.

@@ -6,7 +6,27 @@ namespace meshmq::broker {
 
 // ---------------------------------------------------------------- sender
 
+namespace {
+
+bool has_many_retained(const Session& session, PageSize size) {
+  return session.retained_backlog && session.retained_backlog->size() >= size.messages;
+}
+
+/// Retained messages follow the queue, as they do in a snapshot, which carries the last of them.
+void write_retained_page(Session& session, PageSize size, std::string& page) {
+  ByteWriter w(page);
+  for (std::size_t count = 0; !size.reached_by(count, page.size()); ++count) {
+    const Outgoing* next = session.retained_backlog->next();
+    if (next == nullptr) return;
+    write_outgoing(w, *next);
+    session.journal->stream->retained.push_back(session.retained_backlog->pop_front());
+  }
+}
+
+}  // namespace
+
 bool BacklogTransfer::is_long(const Session& session) const {
+  if (has_many_retained(session, world_.config.paging.bulk)) return true;
   return session.has_paged() &&
          world_.config.paging.bulk.reached_by(session.queue->paged_size(), session.queue->paged_bytes());
 }
@@ -19,7 +39,11 @@ BacklogTransfer::Step BacklogTransfer::next_page(Session& session, std::string& 
     for (const Outgoing& outgoing : *messages) write_outgoing(w, outgoing);
     return Step::page;
   }
-  if (stream.at_end && !stream.requested) return Step::complete;
+  if (stream.at_end && !stream.requested) {
+    const PageSize size = world_.config.paging.bulk;
+    if (has_many_retained(session, size)) write_retained_page(session, size, page);
+    return page.empty() ? Step::complete : Step::page;
+  }
   world_.journal.read_stream(session);
   return Step::reading;
 }

@@ -3,11 +3,35 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/contract/lane_name.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
 namespace meshmq::broker {
 
+/// A merge compares all subscriptions of both sessions, and a lane's route tells rules that the lane exists.
+bool SessionTransfer::needs_staging(std::string_view client_id, std::size_t subscriptions) const {
+  return subscriptions > world_.paced.slice_subscriptions() && !staging_.contains(client_id) &&
+         !is_lane(client_id) && world_.sessions.find(client_id) == nullptr;
+}
+
+RowNumber SessionTransfer::future_number(std::string_view client_id, const Config& zone, BacklogId backlog) {
+  if (const Session* queue = backlogs_.find(backlog, client_id); queue != nullptr && queue->journal)
+    return queue->journal->number;
+  return zone.durable_sessions && world_.journal.begun() ? world_.journal.reserve_number() : 0;
+}
+
+bool SessionTransfer::stage(std::string_view snapshot, BacklogId backlog, SubscriptionStaging::Done done) {
+  const std::string_view client_id = snapshot_client_id(snapshot);
+  if (!needs_staging(client_id, snapshot_subscription_count(snapshot)))
+    return staging_.in_progress(client_id);
+  const SessionAttributes attributes = snapshot_attributes(snapshot);
+  const RowNumber number = future_number(client_id, world_.zones.resolve(attributes.zone, 0), backlog);
+  staging_.begin(std::string(client_id), snapshot_subscriptions(snapshot), number, std::move(done));
+  return true;
+}
+
 Session& SessionTransfer::install(IncomingSession& incoming, Origin origin, Now now) {
+  if (incoming.staged) SubscriptionTable::hand_over(*incoming.staged->placeholder, *incoming.session);
   Session& session = world_.sessions.adopt(std::move(incoming.session));
   session.zone = &world_.zones.resolve(incoming.attributes.zone, incoming.zone_index);
   session.interrupted = incoming.attributes.interrupted;

@@ -3,16 +3,41 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/channel/passes.hpp"
 #include "broker/journal/journal_replay.hpp"
 #include "broker/transfer/session_transfer.hpp"
+#include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
+
+bool SessionTransfer::stage(const std::shared_ptr<const ReplayedSession>& replayed, BacklogId backlog,
+                            SubscriptionStaging::Done done) {
+  const std::string_view client_id = replayed->session->client_id;
+  if (!needs_staging(client_id, replayed->subscriptions.size())) return staging_.in_progress(client_id);
+  auto read = [replayed, next = std::size_t{0}](Budget& budget,
+                                                const Cursor<SavedSubscription>::Visit& visit) mutable {
+    for (; next < replayed->subscriptions.size() && !budget.exhausted(); budget.spend(1)) {
+      const auto& [filter, options] = replayed->subscriptions[next++];
+      visit({filter, SubscriptionOptions::unpacked(options)});
+    }
+    return next == replayed->subscriptions.size();
+  };
+  const Config& zone = world_.zones.resolve(replayed->attributes.zone, replayed->state->zone);
+  staging_.begin(std::string(client_id), {std::move(read)}, future_number(client_id, zone, backlog),
+                 std::move(done));
+  return true;
+}
 
 void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now now, BacklogId backlog) {
   replayed.session->inflight.diverge(world_.random.next());
   replayed.attributes.packet_ids_uncertain = true;
+  auto staged = staging_.take(replayed.session->client_id);
+  if (staged)
+    std::erase_if(replayed.subscriptions, [](const auto& one) { return !topic::is_shared(one.first); });
+  IncomingSession incoming = decode(replayed);
+  incoming.staged = std::move(staged);
   // No forwarding entry catches what was accepted earlier.
-  arrivals_.drop_cutover(arrive(decode(replayed), Origin::replica, newer, backlog, now));
+  arrivals_.drop_cutover(arrive(std::move(incoming), Origin::replica, newer, backlog, now));
 }
 
 void SessionTransfer::follow(const JournalHint& late, Now now) {
@@ -36,11 +61,10 @@ void SessionTransfer::follow(const JournalHint& late, Now now) {
   });
 }
 
-void SessionTransfer::discard_restored(RowNumber first_row, Now now) {
-  for (const Session* listed : world_.sessions.sorted()) {
-    if (!listed->journal || listed->journal->number >= first_row) continue;
-    if (listed->attached_here && first_row != all_rows) continue;
-    Session& session = *world_.sessions.find(listed->client_id);
+Jobs::Step SessionTransfer::discard_restored(RowNumber first_row) {
+  return changing_session_pass(world_.sessions, [this, first_row](Session& session, Now now) {
+    if (!session.journal || session.journal->number >= first_row) return;
+    if (session.attached_here && first_row != all_rows) return;
     life_.drop_will(session);
     // Shared groups get back only what the replica lacks.
     for (InflightEntry* entry : session.inflight.in_order()) entry->outgoing.group = {};
@@ -49,7 +73,7 @@ void SessionTransfer::discard_restored(RowNumber first_row, Now now) {
           [&](const Outgoing& outgoing) { return outgoing.group && outgoing.row < first_row; });
     world_.journal.abandon_paged(session, first_row);
     life_.end(session, SessionEnd::failed_over, now);
-  }
+  });
 }
 
 }  // namespace meshmq::broker

@@ -13,6 +13,7 @@
 #include "broker/transfer/arrival_buffer.hpp"
 #include "broker/transfer/backlog_transfer.hpp"
 #include "broker/transfer/session_snapshot.hpp"
+#include "broker/transfer/subscription_staging.hpp"
 
 namespace meshmq::broker {
 
@@ -24,6 +25,8 @@ struct IncomingSession {
   std::size_t zone_index = 0;  ///< in a journal of version 0.1
   /// The session that it is merged into has a forwarding entry here, which got the recent messages instead.
   bool meets_forwarder = false;
+  /// If set, `subscriptions` has only the shared ones.
+  std::optional<SubscriptionStaging::Staged> staged{};
 };
 
 /// The local session keeps its subscriptions and gets the other's messages, except those that either has

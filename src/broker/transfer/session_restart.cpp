@@ -42,6 +42,7 @@ std::vector<SessionSnapshot> SessionTransfer::snapshot_for_shutdown(std::size_t 
 /// Counters and unsent retained messages are written at a clean stop only.
 void SessionTransfer::complete_journal(Session& session) {
   if (session.enqueued_count != 0 || session.dropped_count != 0) world_.journal.change_head(session);
+  if (session.journal->stream) world_.journal.unpin(session);
   while (session.retained_backlog && session.retained_backlog->next() != nullptr) {
     Outgoing outgoing = session.retained_backlog->pop_front();
     world_.journal.queue(session, outgoing);
@@ -55,7 +56,7 @@ Result<void> SessionTransfer::restore(std::string_view snapshot, Duration grace,
     return fail(Errc::already_exists, "the session already exists");
   Session& session = install(*incoming, Origin::disk, now);
   resume_timers(session, grace, now);
-  subscribe_all(session, incoming->subscriptions);
+  subscribe_all(session, *incoming);
   return {};
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "broker/delivery/shared_groups.hpp"
+#include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
 
@@ -215,6 +216,29 @@ bool known_version(std::uint8_t version) {
   return version == snapshot_version || version == offline_version;
 }
 
+void read_snapshot_head(ByteReader& r, Session& session, WallMillis clock_ahead) {
+  (void)r.bytes16();
+  session.username = r.bytes16();
+  const std::uint8_t flags = r.u8();
+  session.clean_start = (flags & flag_clean_start) != 0;
+  session.bridge = (flags & flag_bridge) != 0;
+  session.version = static_cast<mqtt::Version>(r.u8());
+  session.expiry_s = r.u32();
+  session.created_at = r.time() + clock_ahead;
+  (void)r.u64();
+  session.enqueued_count = r.u64();
+  session.dropped_count = r.u64();
+}
+
+/// The rest of the snapshot, from the number of its subscriptions on.
+std::string_view from_subscriptions(std::string_view snapshot) {
+  ByteReader r(without_former_owners(snapshot));
+  if (!known_version(r.u8())) return {};
+  Session skipped;
+  read_snapshot_head(r, skipped, 0);
+  return r.ok() ? r.rest() : std::string_view();
+}
+
 }  // namespace
 
 std::string session_snapshot(Session& session, const RecentMessages* recent, Now now) {
@@ -291,27 +315,36 @@ std::string_view snapshot_client_id(std::string_view snapshot) {
   return r.ok() ? owner : std::string_view();
 }
 
+std::size_t snapshot_subscription_count(std::string_view snapshot) {
+  return ByteReader(from_subscriptions(snapshot)).varint();
+}
+
+Cursor<SavedSubscription> snapshot_subscriptions(std::string_view snapshot) {
+  const auto bytes = std::make_shared<const std::string>(from_subscriptions(snapshot));
+  ByteReader r(*bytes);
+  std::uint64_t left = r.varint();
+  return {[bytes, r, left](Budget& budget, const Cursor<SavedSubscription>::Visit& visit) mutable {
+    for (; left > 0 && !budget.exhausted(); --left, budget.spend(1)) {
+      const SavedSubscription one{std::string(r.bytes16()), SubscriptionOptions::unpacked(r.u32())};
+      if (!r.ok()) return true;
+      visit(one);
+    }
+    return left == 0;
+  }};
+}
+
 Result<std::vector<SavedSubscription>> restore_session(std::string_view snapshot, Session& session, Now now,
-                                                       WallMillis clock_ahead) {
+                                                       WallMillis clock_ahead, bool only_shared) {
   ByteReader r(without_former_owners(snapshot));
   const std::uint8_t version = r.u8();
   if (!known_version(version)) return fail(Errc::unsupported, "session snapshot of an unknown version");
-  (void)r.bytes16();
-  session.username = r.bytes16();
-  const std::uint8_t flags = r.u8();
-  session.clean_start = (flags & flag_clean_start) != 0;
-  session.bridge = (flags & flag_bridge) != 0;
-  session.version = static_cast<mqtt::Version>(r.u8());
-  session.expiry_s = r.u32();
-  session.created_at = r.time() + clock_ahead;
-  (void)r.u64();
-  session.enqueued_count = r.u64();
-  session.dropped_count = r.u64();
+  read_snapshot_head(r, session, clock_ahead);
   std::vector<SavedSubscription> subscriptions;
   const std::uint64_t count = r.varint();
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) {
-    std::string filter(r.bytes16());
-    subscriptions.push_back({std::move(filter), SubscriptionOptions::unpacked(r.u32())});
+    const std::string_view filter = r.bytes16();
+    const auto options = SubscriptionOptions::unpacked(r.u32());
+    if (!only_shared || topic::is_shared(filter)) subscriptions.push_back({std::string(filter), options});
   }
   bool good = r.ok() && read_inflight(r, session, now, clock_ahead);
   const std::uint64_t awaiting = good ? r.varint() : 0;

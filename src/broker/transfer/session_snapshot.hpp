@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/cursor.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "broker/contract/outgoing.hpp"
@@ -47,9 +48,13 @@ SessionAttributes snapshot_attributes(std::string_view snapshot);
 std::string_view without_former_owners(std::string_view snapshot);
 /// Empty if this is not a snapshot.
 std::string_view snapshot_client_id(std::string_view snapshot);
+/// 0 if this is not a snapshot.
+std::size_t snapshot_subscription_count(std::string_view snapshot);
+/// The cursor has its own copy. It ends early if the snapshot is corrupt.
+Cursor<SavedSubscription> snapshot_subscriptions(std::string_view snapshot);
 /// Fills a new session and its Arrival; the subscriptions are left to the caller. detached_at and
 /// disconnected_at are set only by an offline snapshot.
 Result<std::vector<SavedSubscription>> restore_session(std::string_view snapshot, Session& session, Now now,
-                                                       WallMillis clock_ahead = 0);
+                                                       WallMillis clock_ahead = 0, bool only_shared = false);
 
 }  // namespace meshmq::broker

@@ -191,12 +191,13 @@ void SessionTransfer::join_group(Session& session, const SavedSubscription& want
 
 // ---------------------------------------------------------------- new owner
 
-Result<IncomingSession> SessionTransfer::decode(std::string_view snapshot, Now now, WallMillis clock_ahead) {
+Result<IncomingSession> SessionTransfer::decode(std::string_view snapshot, Now now, WallMillis clock_ahead,
+                                                bool only_shared) {
   IncomingSession incoming{.attributes = snapshot_attributes(snapshot)};
   incoming.session->client_id = snapshot_client_id(snapshot);
   if (incoming.session->client_id.empty())
     return fail(Errc::malformed, "session snapshot without a client id");
-  auto subscriptions = restore_session(snapshot, *incoming.session, now, clock_ahead);
+  auto subscriptions = restore_session(snapshot, *incoming.session, now, clock_ahead, only_shared);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
   apply_attributes(incoming.attributes, *incoming.session);
   incoming.subscriptions = std::move(*subscriptions);
@@ -205,13 +206,18 @@ Result<IncomingSession> SessionTransfer::decode(std::string_view snapshot, Now n
 
 Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool newer, WallMillis clock_ahead,
                                      BacklogId backlog) {
-  auto incoming = decode(snapshot, now, clock_ahead);
-  if (!incoming) return tl::unexpected<Error>(incoming.error());
+  auto staged = staging_.take(snapshot_client_id(snapshot));
+  auto incoming = decode(snapshot, now, clock_ahead, staged.has_value());
+  if (!incoming) {
+    if (staged) staging_.discard(std::move(*staged));
+    return tl::unexpected<Error>(incoming.error());
+  }
+  incoming->staged = std::move(staged);
   const std::string watermarks = incoming->attributes.move.value_or(MoveAttributes()).watermarks;
   ByteReader r(watermarks);
   world_.dispatcher.watermarks().merge(r);
   const bool merges = world_.sessions.find(incoming->session->client_id) != nullptr;
-  const bool subscribed = !incoming->subscriptions.empty();
+  const bool subscribed = incoming->staged || !incoming->subscriptions.empty();
   Session& session = arrive(std::move(*incoming), Origin::move, newer, backlog, now);
   std::vector<Outgoing> early = expected_.end(session.client_id, watermarks);
   if (!merges) arrivals_.take_early(session, std::move(early));
@@ -236,18 +242,22 @@ Session& SessionTransfer::arrive(IncomingSession incoming, Origin origin, bool n
   } else {
     local = &install(incoming, origin, now);
     backlogs_.adopt(backlog, *local);
+    if (const RowNumber number = incoming.staged ? incoming.staged->number : 0; number != 0) {
+      if (!local->journal) world_.journal.open(*local, number);
+      MESHMQ_ASSERT(local->journal->number == number, "queue and subscriptions are staged under one number");
+    }
   }
   Session& session = *local;
   arrivals_.begin(session, now);
   // If the session has been here before, its forwarding entry may end once its filters have a subscriber.
-  subscribe_all(session, incoming.subscriptions);
+  subscribe_all(session, incoming);
   if (older) {
     auto other = decode(*older, now);
     MESHMQ_ASSERT(other, "it was written a moment ago");
     ids_uncertain = ids_uncertain || other->attributes.packet_ids_uncertain;
     other->meets_forwarder = true;
     merger_.merge(session, *other, now);
-    subscribe_all(session, other->subscriptions);
+    subscribe_all(session, *other);
   }
   end_leaving(client_id);
   life_.update_journal(session);
@@ -261,11 +271,11 @@ Session& SessionTransfer::arrive(IncomingSession incoming, Origin origin, bool n
   return session;
 }
 
-void SessionTransfer::subscribe_all(Session& session, const std::vector<SavedSubscription>& subscriptions) {
-  const SubscribeToken token = world_.next_subscribe_token();
+void SessionTransfer::subscribe_all(Session& session, const IncomingSession& incoming) {
+  const SubscribeToken token = incoming.staged ? incoming.staged->token : world_.next_subscribe_token();
   std::vector<SubscribeFilter> filters;
-  add_subscriptions(session, subscriptions, token, filters);
-  if (filters.empty()) return world_.node.sessions.adopted(session.client_id);
+  add_subscriptions(session, incoming.subscriptions, token, filters);
+  if (filters.empty() && !incoming.staged) return world_.node.sessions.adopted(session.client_id);
   adopting_[token] = session.client_id;
   world_.node.router.subscribe(token, std::move(filters));
 }

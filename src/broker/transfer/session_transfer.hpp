@@ -65,6 +65,11 @@ class SessionTransfer final : public Diversion {
   void take_back(std::string_view client_id, bool arriving, Now now);
 
   // --- new owner
+  /// Call before import() or promote_replica(). True: the session is large, and must wait for `done`.
+  bool stage(std::string_view snapshot, BacklogId backlog, SubscriptionStaging::Done done);
+  bool stage(const std::shared_ptr<const ReplayedSession>& replayed, BacklogId backlog,
+             SubscriptionStaging::Done done);
+  SubscriptionStaging& staging() { return staging_; }
   /// The session waits for its client, and for its routes to be replicated: SessionPort::adopted(). If there
   /// is one here already, after a partition, the older is merged into the newer, whose packet ids the client
   /// knows. True: the former owner may have messages to relay. `clock_ahead`: of this node, compared with
@@ -99,9 +104,9 @@ class SessionTransfer final : public Diversion {
   void promote_replica(ReplayedSession& replayed, bool newer, Now now, BacklogId backlog = 0);
   /// Delivers a hint for a node to the durable sessions that have left that node.
   void follow(const JournalHint& late, Now now);
-  /// Drops the sessions that were read from the disk, because their replica has been promoted elsewhere. It
+  /// A job that drops the sessions that were read from the disk, because their replica has been promoted elsewhere. It
   /// lacks the rows from `first_row` on.
-  void discard_restored(RowNumber first_row, Now now);
+  Jobs::Step discard_restored(RowNumber first_row);
   /// The client resends an unrouted QoS 2 message elsewhere, and a crash here would route it too. This closes
   /// the connection, and returns false until the record is erased, for a second at most.
   bool cancel_inbound_qos2(std::string_view client_id, Now now);
@@ -138,9 +143,13 @@ class SessionTransfer final : public Diversion {
     replica,  ///< hints that were stored for its primary follow
     disk,     ///< this node's own, at a start
   };
-  static Result<IncomingSession> decode(std::string_view snapshot, Now now, WallMillis clock_ahead = 0);
+  static Result<IncomingSession> decode(std::string_view snapshot, Now now, WallMillis clock_ahead = 0,
+                                        bool only_shared = false);
   static IncomingSession decode(ReplayedSession& replayed);
   std::string snapshot_for_move(Session& session, Departure departure, Now now);
+  bool needs_staging(std::string_view client_id, std::size_t subscriptions) const;
+  /// The number that an arriving session will have in the journal; 0: it will be in memory.
+  RowNumber future_number(std::string_view client_id, const Config& zone, BacklogId backlog);
   /// The one way into the registry. The subscriptions are left to the caller.
   Session& install(IncomingSession& incoming, Origin origin, Now now);
   /// Installs the session, or merges it with the one that is here.
@@ -149,7 +158,7 @@ class SessionTransfer final : public Diversion {
   void resume_timers(Session& session, Duration grace, Now now);
   void complete_journal(Session& session);
   /// Its filters have a subscriber now; SessionPort::adopted() when everybody knows.
-  void subscribe_all(Session& session, const std::vector<SavedSubscription>& subscriptions);
+  void subscribe_all(Session& session, const IncomingSession& incoming);
   /// Appends to `filters` what the router must be told.
   void add_subscriptions(Session& session, const std::vector<SavedSubscription>& subscriptions,
                          SubscribeToken token, std::vector<SubscribeFilter>& filters);
@@ -173,6 +182,7 @@ class SessionTransfer final : public Diversion {
   BacklogTransfer backlogs_{world_};
   ArrivalBuffer arrivals_{world_};
   ExpectedSessions expected_{world_, life_};
+  SubscriptionStaging staging_{world_, life_};
   SessionMerger merger_{world_, arrivals_, backlogs_};
   std::map<std::string, Leaving, std::less<>> leaving_;
   std::map<SubscribeToken, std::string> adopting_;

@@ -74,6 +74,7 @@ struct LongQueuesListed {
 struct MovableSessions {
   std::uint64_t round = 0;
   std::vector<std::pair<std::string, std::size_t>> sessions;
+  bool last = true;  ///< of this worker
 };
 /// Answer to EnableWorkerAcks.
 struct WorkerAcksEnabled {};

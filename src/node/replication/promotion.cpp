@@ -64,7 +64,8 @@ void Promotion::begin(ReplicaId id, bool owns_wills) {
 
 void Promotion::abandon(Now now) {
   context_.log.critical("The replica of {} is damaged and cannot be promoted", replica().primary);
-  moves_.end_promotion(now);
+  Budget unlimited(SIZE_MAX);
+  moves_.end_promotion(unlimited, now);
   replica().state = ReplicaInfo::State::detached;
   replica().damaged = true;
   context_.changed = true;
@@ -93,6 +94,7 @@ void Promotion::reset() {
 
 bool Promotion::lacks(const std::string& client_id) const {
   if (express_.resumed.contains(client_id)) return true;
+  if (stage_ == Stage::sorting) return false;
   return pending_ ? !pending_->contains(client_id) : reader_.lacks(client_id);
 }
 
@@ -139,7 +141,7 @@ void Promotion::advance_reading(Now now) {
   if (damaged_) return abandon(now);
   if (read_) {
     express_.reader.cancel();
-    return take_sessions(*std::exchange(read_, std::nullopt));
+    return begin_sorting();
   }
   if (!in_waves_ || !reader_.takes_long() || express_.reader.busy() || now.mono < express_.not_before) return;
   begin_express();
@@ -153,17 +155,26 @@ std::shared_ptr<broker::ReplayedSession> Promotion::prepare(broker::ReplayedSess
   return std::make_shared<broker::ReplayedSession>(std::move(promoted));
 }
 
-void Promotion::take_sessions(broker::Replayed replayed) {
-  inherit_hints(replayed);
-  pending_.emplace().reserve(replayed.sessions.size());
+void Promotion::begin_sorting() {
+  inherit_hints(*read_);
+  pending_.emplace().reserve(read_->sessions.size());
   has_deferred_ = false;
-  for (broker::ReplayedSession& promoted : replayed.sessions) {
+  sorted_ = 0;
+  stage_ = Stage::sorting;
+}
+
+void Promotion::sort_sessions() {
+  for (Budget budget = context_.slice(); sorted_ < read_->sessions.size(); budget.spend(1)) {
+    if (budget.exhausted()) return;
+    broker::ReplayedSession& promoted = read_->sessions[sorted_++];
     std::string client_id = promoted.session->client_id.str();
     if (express_.resumed.contains(client_id)) continue;
     pending_->insert(std::move(client_id));
     has_deferred_ = has_deferred_ || promoted.deferred;
     if (!promoted.deferred) ready_.push_back(prepare(std::move(promoted)));
   }
+  read_.reset();
+  stage_ = Stage::waiting;
   answer_wanted();
   begin_wave();
 }
@@ -209,12 +220,18 @@ void Promotion::read_rest() {
       [this](std::string_view client_id) { return pending_->contains(std::string(client_id)); });
 }
 
-void Promotion::end_wave(Now now) {
-  if (is_last_wave()) return route_qos2_records(now);
-  moves_.end_promotion(now);
+void Promotion::end_wave() {
+  if (is_last_wave()) route_qos2_records();
+  stage_ = Stage::resuming;
+}
+
+void Promotion::resume_sessions(Now now) {
+  if (uncommitted_slices_ >= uncommitted_slices_max) return;
+  if (Budget budget = context_.slice(); !moves_.end_promotion(budget, now)) return await_slice();
+  stage_ = Stage::waiting;
+  if (is_last_wave()) return context_.journal.await_workers([this](Now at) { finish(at); });
   replica().state = ReplicaInfo::State::promoting;
   context_.changed = true;
-  stage_ = Stage::waiting;
   context_.journal.await_workers([this](Now at) { wave_has_resumed(at); });
 }
 
@@ -245,9 +262,22 @@ void Promotion::inherit_hints(broker::Replayed& replayed) {
   context_.ports.to_worker(WorkerIndex(0), std::move(inherited));
 }
 
+void Promotion::await_slice() {
+  ++uncommitted_slices_;
+  context_.journal.await_workers([this](Now) { --uncommitted_slices_; });
+}
+
+bool Promotion::has_work() const {
+  if (reader_.has_work() || express_.reader.has_work() || stage_ == Stage::sorting) return true;
+  return (!unoffered_.empty() || stage_ == Stage::resuming) && uncommitted_slices_ < uncommitted_slices_max;
+}
+
 void Promotion::hand_over(Now now) {
-  for (std::size_t i = 0; i < portion_sessions && !unoffered_.empty(); ++i, unoffered_.pop_front())
+  if (uncommitted_slices_ >= uncommitted_slices_max) return;
+  for (Budget budget = context_.slice(); !budget.exhausted() && !unoffered_.empty(); unoffered_.pop_front()) {
+    budget.spend(Budget::heavy_row + 2 * unoffered_.front()->subscriptions.size());
     sessions_.push_back(std::move(unoffered_.front()));
+  }
   const broker::BacklogId backlog = (express_.in_wave ? express_.reader : reader_).backlog();
   std::erase_if(sessions_, [&](const std::shared_ptr<broker::ReplayedSession>& promoted) {
     ClientRow row = client_row_of(*promoted);
@@ -255,7 +285,8 @@ void Promotion::hand_over(Now now) {
     return moves_.promote(replica().primary, row,
                           {promoted->session->client_id.str(), promoted, false, backlog}, now);
   });
-  if (!sessions_.empty() || !unoffered_.empty()) return;
+  if (!unoffered_.empty()) return await_slice();
+  if (!sessions_.empty()) return;
   stage_ = Stage::waiting;
   context_.journal.await_workers([this](Now committed_at) {
     if (is_last_wave()) reader_.discard_backlog();
@@ -267,10 +298,14 @@ void Promotion::hand_over(Now now) {
 // ---------------------------------------------------------------- messages in transit
 
 void Promotion::advance(Now now) {
+  reader_.advance(now);
+  express_.reader.advance(now);
   if (stage_ == Stage::reading) advance_reading(now);
+  if (stage_ == Stage::sorting) sort_sessions();
   if (stage_ == Stage::handing) hand_over(now);
   if (stage_ == Stage::routes) routes_.open(now, [&](ReplicaId) { announce_routes(now); });
-  if (stage_ == Stage::late && hints_.is_over(now)) end_wave(now);
+  if (stage_ == Stage::late && hints_.is_over(now)) end_wave();
+  if (stage_ == Stage::resuming) resume_sessions(now);
 }
 
 /// The report precedes the flush barrier, so each node's hints arrive before its answer.
@@ -286,15 +321,12 @@ void Promotion::announce_routes(Now now) {
   if (!duplicates.ids.empty()) on_duplicates(duplicates, now);
 }
 
-void Promotion::route_qos2_records(Now now) {
+void Promotion::route_qos2_records() {
   for (broker::InboundQos2Record& qos2_record : std::exchange(qos2_records_, {})) {
     qos2_record.row = 0;
     context_.ports.to_worker(broker::home_worker(qos2_record.message->publisher(), context_.config.workers),
                              ResumeInboundQos2{qos2_record});
   }
-  moves_.end_promotion(now);
-  stage_ = Stage::waiting;
-  context_.journal.await_workers([this](Now at) { finish(at); });
 }
 
 void Promotion::finish(Now now) {

@@ -1,6 +1,7 @@
 #pragma once
 // Failover: turns a replica into live sessions of this node.
 
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <deque>
 #include <functional>
 #include <map>
@@ -27,8 +28,8 @@ namespace meshmq::node {
 ///     at the end: the primary's unrouted messages are routed -> committed -> promoted
 class Promotion {
  public:
-  /// Sessions per iteration of the event loop. One batch is committed while the next is handed over.
-  static constexpr std::size_t portion_sessions = 500;
+  /// Slices that the workers have not committed yet. Other clients' answers queue behind them.
+  static constexpr std::size_t uncommitted_slices_max = 4;
 
   Promotion(ReplicationContext& context, ReplicaStore& held, ReplicaReports& reports, SessionMoves& moves,
             FlushBarriers& flush_barriers);
@@ -42,7 +43,7 @@ class Promotion {
 
   bool busy() const { return stage_ != Stage::idle; }
   /// The event loop must not sleep.
-  bool has_work() const { return !unoffered_.empty(); }
+  bool has_work() const;
   /// `owns_wills`: no running node holds the wills of the primary's clients.
   void begin(ReplicaId id, bool owns_wills);
   void advance(Now now);
@@ -55,7 +56,7 @@ class Promotion {
   std::uint64_t promoted_sessions() const { return sessions_promoted_; }
 
  private:
-  enum class Stage : std::uint8_t { idle, reading, waiting, handing, routes, late };
+  enum class Stage : std::uint8_t { idle, reading, sorting, waiting, handing, routes, late, resuming };
   struct Express {
     ReplicaReader reader;
     bool in_wave = false;
@@ -68,7 +69,12 @@ class Promotion {
   };
 
   StoredReplica& replica() { return held_.all().at(id_); }
-  void take_sessions(broker::Replayed replayed);
+  void begin_sorting();
+  /// Moves a slice of `read_` to `ready_`.
+  void sort_sessions();
+  /// Counts a slice until the workers have committed it.
+  void await_slice();
+  void resume_sessions(Now now);
   std::shared_ptr<broker::ReplayedSession> prepare(broker::ReplayedSession promoted);
   void advance_reading(Now now);
   void begin_express();
@@ -77,14 +83,14 @@ class Promotion {
   void wave_has_resumed(Now now);
   void begin_wave();
   void read_rest();
-  void end_wave(Now now);
+  void end_wave();
   bool is_last_wave() const { return !express_.in_wave && ready_.empty() && !has_deferred_; }
   bool lacks(const std::string& client_id) const;
   void answer_wanted();
   void inherit_hints(broker::Replayed& replayed);
   void hand_over(Now now);
   void announce_routes(Now now);
-  void route_qos2_records(Now now);
+  void route_qos2_records();
   void finish(Now now);
   void abandon(Now now);
   void reset();
@@ -99,13 +105,15 @@ class Promotion {
   ReplicaId id_ = 0;
   ReplicaReader reader_{context_};
   std::optional<broker::Replayed> read_;  ///< its result, until an express wave has ended
+  std::size_t sorted_ = 0;                ///< of its sessions
+  std::size_t uncommitted_slices_ = 0;
   bool damaged_ = false;
   Express express_{ReplicaReader(context_)};
   bool in_waves_ = false;
   bool hints_inherited_ = false;
   std::map<std::string, std::set<std::string>, std::less<>> wanted_;  ///< client ids, and the nodes that wait
   /// After the first pass: the client ids whose wave has not ended.
-  std::optional<std::unordered_set<std::string>> pending_;
+  std::optional<boost::unordered_flat_set<std::string>> pending_;
   std::vector<std::shared_ptr<broker::ReplayedSession>> ready_;  ///< read, and in no wave yet
   std::vector<std::string> offline_;                             ///< for on_promoted
   bool has_deferred_ = false;

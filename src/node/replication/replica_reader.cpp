@@ -28,7 +28,9 @@ void ReplicaReader::read_deferred(ClientFilter deferred) {
 
 void ReplicaReader::cancel() {
   ++pass_;
-  reading_ = heads_read_ = false;
+  reading_ = heads_read_ = ending_ = false;
+  pages_.clear();
+  loaded_rows_ = 0;
   replay_.reset();
   receivers_.reset();
   unread_.reset();
@@ -57,8 +59,8 @@ void ReplicaReader::read_on() {
   if (!copying_) unread_->bytes_max *= 4;
   unread_->for_copy = copying_;
   unread_->receivers = receivers_;
-  const auto has_come = [this, pass = pass_](const StorePage& page, Now now) {
-    if (pass == pass_) take_page(page, now);
+  const auto has_come = [this, pass = pass_](StorePage& page, Now) {
+    if (pass == pass_) pages_.push_back(std::move(page));
   };
   const auto has_failed = [this, pass = pass_](Now now) {
     if (pass != pass_) return;
@@ -73,33 +75,60 @@ void ReplicaReader::narrow() {
   receivers_ = std::make_shared<const std::vector<std::uint64_t>>(replay_->receiving_sessions());
 }
 
-void ReplicaReader::take_page(const StorePage& page, Now now) {
+void ReplicaReader::advance(Now now) {
+  if (!pages_.empty()) {
+    const StorePage& page = pages_.front();
+    if (loaded_rows_ == 0 && !begin_page(page)) return;
+    for (Budget budget = context_.slice(); loaded_rows_ < page.rows.size(); budget.spend(1)) {
+      if (budget.exhausted()) return;
+      load(page.rows[loaded_rows_++]);
+    }
+    end_page();
+  }
+  if (ending_) end_pass(now);
+}
+
+bool ReplicaReader::begin_page(const StorePage& page) {
   reading_ = false;
   // No session would gain from the rest of this pass.
-  if (!selective_ && replay_->all_are_deferred()) return begin_pass(true);
+  if (!selective_ && replay_->all_are_deferred()) {
+    begin_pass(true);
+    return false;
+  }
   if (page.more) unread_ = {StoreArea::replicas, page.next_key(), ReplicaStore::rows_of(id_).to};
   // The disk reads the next page meanwhile.
   read_on();
-  for (const StoreChange& row : page.rows) {
-    const std::string_view key = std::string_view(row.key).substr(sizeof(ReplicaId));
-    if (!replay_->load(key, *row.value)) readable_ = false;
-    const auto kind = static_cast<broker::RowKind>(ByteReader(key).u8());
-    bytes_read_ += row.key.size() + row.value->size();
-    if (kind <= broker::RowKind::head || std::exchange(heads_read_, true)) continue;
-    if (selective_ && !copying_) narrow();
-    if (on_heads_read) on_heads_read();
-  }
+  return true;
+}
+
+void ReplicaReader::load(const StoreChange& row) {
+  const std::string_view key = std::string_view(row.key).substr(sizeof(ReplicaId));
+  if (!replay_->load(key, *row.value)) readable_ = false;
+  const auto kind = static_cast<broker::RowKind>(ByteReader(key).u8());
+  bytes_read_ += row.key.size() + row.value->size();
+  if (kind <= broker::RowKind::head || std::exchange(heads_read_, true)) return;
+  if (selective_ && !copying_) narrow();
+  if (on_heads_read) on_heads_read();
+}
+
+void ReplicaReader::end_page() {
+  const bool more = pages_.front().more;
+  pages_.pop_front();
+  loaded_rows_ = 0;
   const std::size_t page_bytes = context_.config.broker.paging.bulk.bytes;
   if (!copying_ && replay_->backlog_bytes() > 4 * page_bytes) {
     replay_->defer_long_queues(2 * page_bytes, is_awaited);
     // Each time the disk reads the headers of all segments.
     if (std::has_single_bit(++deferrals_)) narrow();
   }
-  page.more ? read_on() : end_pass(now);
+  if (more) return read_on();
+  if (replay_->unshared_backlog_bytes() >= page_bytes) stage_backlog();
+  heads_read_ = false;
+  ending_ = true;
 }
 
 void ReplicaReader::end_pass(Now now) {
-  if (replay_->unshared_backlog_bytes() >= context_.config.broker.paging.bulk.bytes) stage_backlog();
+  if (Budget budget = context_.slice(); !replay_->complete_sessions(budget, now)) return;
   broker::Replayed replayed = replay_->finish(now);
   cancel();
   on_read(std::move(replayed));

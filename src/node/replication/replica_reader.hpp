@@ -1,6 +1,7 @@
 #pragma once
 // Reads the sessions of a replica for its promotion.
 
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -35,6 +36,9 @@ class ReplicaReader {
   /// Ends a pass without a result.
   void cancel();
   bool busy() const { return replay_ != nullptr; }
+  bool has_work() const { return !pages_.empty() || ending_; }
+  /// Loads a slice of what the disk has returned.
+  void advance(Now now);
   /// The replica has turned out to be large.
   bool takes_long() const { return bytes_read_ > 4 * context_.config.broker.paging.bulk.bytes; }
   void handle(const BacklogStaged& m);
@@ -49,7 +53,10 @@ class ReplicaReader {
  private:
   void begin_pass(bool copying, ClientFilter only = {});
   void read_on();
-  void take_page(const StorePage& page, Now now);
+  /// False: another pass has begun instead.
+  bool begin_page(const StorePage& page);
+  void load(const StoreChange& row);
+  void end_page();
   void narrow();
   void end_pass(Now now);
   void stage_backlog();
@@ -59,6 +66,9 @@ class ReplicaReader {
   WallMillis clock_ahead_ = 0;
   std::unique_ptr<broker::JournalReplay> replay_;
   std::optional<StoreQuery> unread_;
+  std::deque<StorePage> pages_;  ///< the one being loaded, and at most one more
+  std::size_t loaded_rows_ = 0;  ///< of the first
+  bool ending_ = false;          ///< all rows are loaded
   std::shared_ptr<const std::vector<std::uint64_t>> receivers_;  ///< for the next reads
   std::uint64_t pass_ = 0;
   std::size_t bytes_read_ = 0;

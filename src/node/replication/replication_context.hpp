@@ -19,6 +19,8 @@ struct ReplicationContext {
   /// This node's report, and the decisions derived from all reports, need updating.
   bool changed = true;
 
+  /// For one iteration of the event loop.
+  Budget slice() const { return Budget(config.broker.paging.bulk.messages); }
   bool supports_replicas(const std::string& node) const {
     return cluster.running(node) && cluster.has_feature(node, cluster::wire::feature_copies);
   }

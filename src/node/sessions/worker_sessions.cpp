@@ -6,6 +6,7 @@
 
 #include "base/bytes.hpp"
 #include "broker/channel/connect/connecting.hpp"
+#include "broker/channel/passes.hpp"
 #include "broker/clients.hpp"
 #include "broker/journal/journal_replay.hpp"
 #include "broker/lanes.hpp"
@@ -13,6 +14,12 @@
 #include "broker/transfer/session_transfer.hpp"
 
 namespace meshmq::node {
+
+namespace {
+
+constexpr const char* discarding_job = "discarding sessions";
+
+}  // namespace
 
 bool WorkerSessions::claim(broker::SessionToken token, std::string_view client_id, bool clean_start) {
   if (alone_ && !failover_pending_) return true;
@@ -84,13 +91,14 @@ void WorkerSessions::handle(const SessionKnown& m, Now) {
 }
 
 void WorkerSessions::handle(SessionExport& m, Now now) {
+  finish_discarding(now);
   broker::SessionTransfer& transfer = worker_.broker.transfer();
   if (std::exchange(m.replaces_will, false) && !frozen_)
     worker_.broker.life().drop_replaced_will(m.client_id);
   if (!m.discard && !put_off_.contains(m.client_id) && !transfer.cancel_inbound_qos2(m.client_id, now)) {
     put_off_.try_emplace(m.client_id);
     cancelling_.push_back(m.client_id);
-    worker_.broker.journal().wait([this, id = m.client_id](Now at) { resume(id, at); });
+    worker_.broker.journal().wait(resumer(m.client_id));
   }
   if (is_put_off(m)) return;
   using Streaming = SessionExport::Streaming;
@@ -136,8 +144,10 @@ void WorkerSessions::handle(const DiscardBacklog& m, Now) {
 }
 
 void WorkerSessions::handle(SessionImport& m, Now now) {
+  finish_discarding(now);
   if (is_put_off(m)) return;
   broker::SessionTransfer& transfer = worker_.broker.transfer();
+  if (!frozen_ && transfer.stage(m.snapshot, m.backlog, resumer(m.client_id))) return put_off(m);
   if (!transfer.load_for_merge(m.client_id, m.backlog, m.newer)) return put_off(m);
   const auto imported = transfer.import(m.snapshot, now, m.newer, m.clock_ahead, m.backlog);
   if (imported) {
@@ -162,11 +172,14 @@ void WorkerSessions::handle(const SessionRelayed& m, Now now) {
 }
 
 void WorkerSessions::handle(const SessionCaughtUp& m, Now now) {
+  // The former owner has stopped waiting, so the session needs its direct messages now.
+  worker_.broker.transfer().staging().finish(m.client_id, now);
   if (is_put_off(m)) return;
   worker_.broker.transfer().caught_up(m.client_id, now);
 }
 
 void WorkerSessions::handle(const SessionArrivalOver& m, Now now) {
+  worker_.broker.transfer().staging().finish(m.client_id, now);
   if (is_put_off(m)) return;
   worker_.broker.transfer().arrival_over(m.client_id, now);
 }
@@ -183,24 +196,29 @@ void WorkerSessions::handle(const SessionTakeBack& m, Now now) {
 
 void WorkerSessions::handle(const SendAway& m, Now now) {
   broker::Clients& clients = worker_.broker.clients();
-  clients.turn_away(m.turn_away || fenced_);
-  const std::size_t sent = clients.send_away(m.count, now);
-  const broker::Stats stats = clients.stats();
-  worker_.ports.to_control(SentAway{worker_.self, sent, stats.connections, stats.sessions});
+  clients.turn_away(m.turn_away || fenced_ || stopping_);
+  clients.send_away(m.count, now, [this](std::size_t sent) {
+    const broker::Stats stats = worker_.broker.clients().stats();
+    worker_.ports.to_control(SentAway{worker_.self, sent, stats.connections, stats.sessions});
+  });
 }
 
-void WorkerSessions::handle(const ListMovableSessions& m, Now) {
-  worker_.ports.to_control(MovableSessions{m.round, worker_.broker.clients().movable_sessions()});
+void WorkerSessions::handle(const ListMovableSessions& m, Now now) {
+  const auto send = [this, m](broker::Clients::Movable sessions, bool last) {
+    worker_.ports.to_control(MovableSessions{m.round, std::move(sessions), last});
+  };
+  worker_.broker.clients().movable_sessions(send, now);
 }
 
 void WorkerSessions::handle(const FenceClients& m, Now now) {
   fenced_ = m.on;
-  worker_.broker.clients().turn_away(m.on);
-  if (m.on) (void)worker_.broker.clients().send_away(SIZE_MAX, now);
+  worker_.broker.clients().turn_away(m.on || stopping_);
+  if (m.on) worker_.broker.clients().send_away(SIZE_MAX, now, [](std::size_t) {});
 }
 
 void WorkerSessions::handle(const PauseClients& m, Now now) {
   if (frozen_) return;
+  m.on ? worker_.broker.jobs().finish_all(now) : finish_discarding(now);
   if (!m.on) first_row_ = broker::SessionTransfer::all_rows;
   worker_.broker.clients().pause(m.on, now);
   if (m.on) worker_.broker.lanes().abandon_new(now);
@@ -211,7 +229,12 @@ void WorkerSessions::handle(const RestoreWill& m, Now) {
 }
 
 void WorkerSessions::handle(const ShutDown&, Now now) {
-  goodbye_ = ClientsGone{worker_.self, worker_.broker.clients().shut_down(now)};
+  // A client that connects behind the pass would stay.
+  stopping_ = true;
+  worker_.broker.clients().turn_away(true);
+  worker_.broker.clients().shut_down(now, [this](std::vector<std::string> persistent) {
+    goodbye_ = ClientsGone{worker_.self, std::move(persistent)};
+  });
 }
 
 void WorkerSessions::say_goodbye() {
@@ -219,6 +242,7 @@ void WorkerSessions::say_goodbye() {
 }
 
 void WorkerSessions::handle(const SnapshotSessions& m, Now now) {
+  if (!frozen_) worker_.broker.jobs().finish_all(now);
   frozen_ = true;
   SessionsSnapshotted rested{worker_.self, worker_.broker.transfer().snapshot_for_shutdown(m.count, now)};
   if (rested.sessions.empty() && worker_.broker.journal().begun())
@@ -289,11 +313,19 @@ void WorkerSessions::resume(const std::string& client_id, Now now) {
   const auto waiting = put_off_.extract(client_id);
   if (!waiting || frozen_) return;
   for (const auto& go_on : waiting.mapped()) go_on(now);
+  retry_barriers(now);
+}
+
+std::function<void(Now)> WorkerSessions::resumer(const std::string& client_id) {
+  return std::bind_front(&WorkerSessions::resume, this, client_id);
+}
+
+void WorkerSessions::retry_barriers(Now now) {
   for (const JournalBarrier barrier : std::exchange(barriers_, {})) handle(barrier, now);
 }
 
 void WorkerSessions::handle(const JournalBarrier& m, Now) {
-  if (!put_off_.empty()) return barriers_.push_back(m);
+  if (!put_off_.empty() || discarding_) return barriers_.push_back(m);
   worker_.broker.journal().wait([this, m](Now) { worker_.ports.to_control(m); });
 }
 
@@ -317,7 +349,9 @@ void WorkerSessions::handle(const FullQueues& m, Now) {
 }
 
 void WorkerSessions::handle(SessionPromoted& m, Now now) {
+  finish_discarding(now);
   if (frozen_ || is_put_off(m)) return;
+  if (worker_.broker.transfer().stage(m.session, m.backlog, resumer(m.client_id))) return put_off(m);
   if (!worker_.broker.transfer().load_for_merge(m.client_id, m.backlog, m.newer)) return put_off(m);
   for (const broker::InboundQos2Record& qos2_record : m.session->qos2_records)
     worker_.broker.publishing().inherit_inbound_qos2(qos2_record);
@@ -327,10 +361,23 @@ void WorkerSessions::handle(SessionPromoted& m, Now now) {
 }
 
 void WorkerSessions::handle(const DiscardRestored&, Now now) {
-  if (!frozen_) worker_.broker.transfer().discard_restored(first_row_, now);
+  if (frozen_) return;
+  worker_.broker.jobs().finish_all(now);
+  discarding_ = true;
+  const auto done = [this](Now at) {
+    discarding_ = false;
+    retry_barriers(at);
+  };
+  worker_.broker.jobs().run(
+      discarding_job, broker::followed_by(worker_.broker.transfer().discard_restored(first_row_), done), now);
+}
+
+void WorkerSessions::finish_discarding(Now now) {
+  if (discarding_) worker_.broker.jobs().finish(discarding_job, now);
 }
 
 void WorkerSessions::handle(const HoldForRestored& m, Now now) {
+  finish_discarding(now);
   if (!frozen_) worker_.broker.transfer().hold_for_restored(m.on, now);
 }
 
@@ -338,9 +385,11 @@ void WorkerSessions::handle(const KeepExpired& m, Now) {
   worker_.broker.life().keep_expired(m.on);
 }
 
-void WorkerSessions::handle(const AssignWills& m, Now) {
+void WorkerSessions::handle(const AssignWills& m, Now now) {
+  finish_discarding(now);
   if (!frozen_)
-    worker_.broker.life().assign_wills(m.to_peers ? broker::WillOwner::peers : broker::WillOwner::session);
+    worker_.broker.life().assign_wills(m.to_peers ? broker::WillOwner::peers : broker::WillOwner::session,
+                                       now);
 }
 
 void WorkerSessions::handle(const ExpectDuplicates& m, Now) {

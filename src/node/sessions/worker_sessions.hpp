@@ -86,7 +86,7 @@ class WorkerSessions final : public broker::SessionPort {
     std::string client_id;
   };
   void handle(const ContinueMerge& m, Now now);
-  /// True: earlier messages for this client wait for the disk, and this one is handled after them.
+  /// True: earlier messages for this client wait for the disk or a job, and this one is handled after them.
   template <class Message>
   bool is_put_off(Message& m);
   template <class Message>
@@ -94,6 +94,10 @@ class WorkerSessions final : public broker::SessionPort {
   /// True: the queue has been copied, and the snapshot is due. Otherwise `m` has been answered or put off.
   bool stream_queue(SessionExport& m);
   void resume(const std::string& client_id, Now now);
+  std::function<void(Now)> resumer(const std::string& client_id);
+  void retry_barriers(Now now);
+  /// For events that must not meet a session which has failed over.
+  void finish_discarding(Now now);
   void send_batch(broker::JournalBatch batch);
 
   const WorkerContext worker_;
@@ -106,6 +110,8 @@ class WorkerSessions final : public broker::SessionPort {
   bool all_members_run_ = true;
   bool promoting_ = false;
   bool fenced_ = false;
+  bool discarding_ = false;
+  bool stopping_ = false;
   bool frozen_ = false;
   std::optional<ClientsGone> goodbye_;
   bool restoring_ = false;

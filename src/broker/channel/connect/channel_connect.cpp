@@ -121,7 +121,7 @@ void Connecting::connect(Channel& channel, mqtt::Connect packet, std::string_vie
   }
   if (channel.session_busy) return refuse(channel, session_busy, packet.version, now);
   if (!channel.claimed && !packet.client_id.empty() && !claim(channel, packet)) return;
-  if (awaits_session_acl(channel, packet, client_id)) return;
+  if (awaits_staging(channel, client_id) || awaits_session_acl(channel, packet, client_id)) return;
   enter(channel, packet, client_id, connack, now);
 }
 
@@ -392,10 +392,23 @@ bool Connecting::claim(Channel& channel, const mqtt::Connect& packet) {
   channel.claimed = world_.node.sessions.claim(token, packet.client_id, packet.clean_start);
   if (channel.claimed) return true;
   channel.claim = token;
+  wait_for(channel, token);
+  return false;
+}
+
+void Connecting::wait_for(Channel& channel, SessionToken token) {
   waiting_[token] = {channel.conn, channel.generation};
   channel.state = ChannelState::waiting;
   world_.sender.pause(channel, PauseReason::connect);
-  return false;
+}
+
+bool Connecting::awaits_staging(Channel& channel, std::string_view client_id) {
+  const auto it = world_.staging.find(client_id);
+  if (it == world_.staging.end()) return false;
+  const SessionToken token(++last_token_.value);
+  wait_for(channel, token);
+  it->second.emplace_back(std::bind_front(&Connecting::claim_done, this, token, false, channel.left_behind));
+  return true;
 }
 
 Channel* Connecting::take_waiting(SessionToken token) {

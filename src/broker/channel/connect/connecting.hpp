@@ -92,6 +92,9 @@ class Connecting {
   void announce_session(Channel& channel, bool clean_start, bool erases);
   /// False: the channel is waiting for a response.
   bool claim(Channel& channel, const mqtt::Connect& packet);
+  /// True if the channel waits for a session that is still being installed.
+  bool awaits_staging(Channel& channel, std::string_view client_id);
+  void wait_for(Channel& channel, SessionToken token);
   Found find_session(std::string_view client_id, bool clean_start, Now now);
   void configure(Session& session, Channel& channel, const mqtt::Connect& packet, Now now);
   void keep_will(Session& session, const Channel& channel, const mqtt::Will& will, Now now);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "broker/channel/passes.hpp"
 #include "broker/contract/publisher_attributes.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -105,10 +106,32 @@ void SessionLife::update_journal(Session& session) {
 
 void SessionLife::close_journal(Session& session) {
   if (!session.journal) return;
-  for_each_subscription(session, [&](std::string_view filter, SubscriptionOptions) {
-    world_.journal.unsubscribe(session, filter);
-  });
+  if (session.subscription_count() > world_.paced.slice_subscriptions()) {
+    if (session.arrival) session.arrival->new_subscriptions = {};
+    erase_subscription_rows(session, session.journal->number);
+  } else {
+    for_each_subscription(session, [&](std::string_view filter, SubscriptionOptions) {
+      world_.journal.unsubscribe(session, filter);
+    });
+  }
   world_.journal.close(session);
+}
+
+/// The filters are copied, because the session may go on and change them.
+void SessionLife::erase_subscription_rows(const Session& session, RowNumber number) {
+  std::string copy;
+  ByteWriter w(copy);
+  for_each_subscription(session, [&](std::string_view filter, SubscriptionOptions) { w.bytes16(filter); });
+  const auto filters = std::make_shared<const std::string>(std::move(copy));
+  world_.paced.start("erasing subscriptions",
+                     [this, number, filters, r = ByteReader(*filters)](Budget& budget, Now) mutable {
+                       while (!r.at_end() && !budget.exhausted()) {
+                         const std::string_view filter = r.bytes16();
+                         world_.journal.erase_subscription(number, filter);
+                         budget.spend(2, filter.size());
+                       }
+                       return r.at_end();
+                     });
 }
 
 void SessionLife::journal_written(BatchNumber batch, Now now) {
@@ -188,7 +211,7 @@ void SessionLife::end(Session& session, SessionEnd how, Now now) {
   if (undelivered != 0 && session.expiry_s != 0)
     world_.observation.dropped(session, {}, Discard::session_ended, undelivered);
   publish_will(session, now);
-  if (done && !session.has_waiting()) {
+  if (done && !session.has_waiting() && !session.retained_backlog) {
     world_.sessions.destroy(session);
   } else {
     forget(world_.sessions.extract(session));
@@ -206,16 +229,25 @@ bool SessionLife::unsubscribe_some(Session& session) {
 
 bool SessionLife::take_apart(Session& session) {
   for (std::size_t i = 0; i < slice && session.has_waiting(); ++i) (void)session.queue->pop();
-  return unsubscribe_some(session) && !session.has_waiting();
+  if (session.retained_backlog && session.retained_backlog->release(slice)) session.retained_backlog.reset();
+  return unsubscribe_some(session) && !session.has_waiting() && !session.retained_backlog;
 }
 
 void SessionLife::forget(std::unique_ptr<Session> session) {
   session->moving = Moving::ending;
-  if (!take_apart(*session)) ending_.push_back(std::move(session));
+  if (take_apart(*session)) return;
+  if (ending_.empty())
+    world_.paced.start("ending sessions", std::bind_front(&SessionLife::take_apart_ended, this));
+  ending_.push_back(std::move(session));
 }
 
-void SessionLife::work() {
-  if (!ending_.empty() && take_apart(*ending_.front())) ending_.pop_front();
+bool SessionLife::take_apart_ended(Budget& budget, Now) {
+  while (!ending_.empty() && !budget.exhausted()) {
+    Session& session = *ending_.front();
+    budget.spend(slice * (session.subscriptions.empty() ? 1 : PacedJobs::subscription_units));
+    if (take_apart(session)) ending_.pop_front();
+  }
+  return ending_.empty();
 }
 
 bool SessionLife::outlives_expiry(const Session& session, Now now) const {
@@ -270,19 +302,20 @@ void SessionLife::give_back(const std::vector<Outgoing>& left) {
     world_.node.router.redispatch(outgoing.message, outgoing.group->text());
 }
 
-void SessionLife::assign_wills(WillOwner owner) {
-  std::vector<std::string> undecided;
-  world_.sessions.for_each([&](const Session& session) {
-    if (session.will && session.will->owner == WillOwner::undecided)
-      undecided.push_back(session.client_id.str());
-  });
-  std::sort(undecided.begin(), undecided.end());
-  for (const std::string& client_id : undecided) {
-    Session& session = *world_.sessions.find(client_id);
-    session.will->owner = owner;
+bool SessionLife::assign_will(Session& session) const {
+  if (!session.will || session.will->owner != WillOwner::undecided) return false;
+  session.will->owner = assigned_owner_;
+  return true;
+}
+
+void SessionLife::assign_wills(WillOwner owner, Now now) {
+  assigned_owner_ = owner;
+  const auto assign = [this](Session& session, Now) {
+    if (!assign_will(session)) return;
     leave_will(session);
     world_.sessions.schedule(session);
-  }
+  };
+  world_.paced.run("assigning wills", changing_session_pass(world_.sessions, assign), now);
 }
 
 void SessionLife::leave_will(const Session& session) {

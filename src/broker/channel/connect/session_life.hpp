@@ -40,10 +40,10 @@ class SessionLife {
   void detach(Channel& channel, WillAction disposition, SessionEnd if_over, Now now);
   /// Destroys the session; a pending will is published. The session must have no channel.
   void end(Session& session, SessionEnd how, Now now);
-  /// Tears down a session that is no longer in the registry: one slice now, the rest in work().
+  /// Tears down a session that is no longer in the registry: one slice now, the rest in a job.
   void forget(std::unique_ptr<Session> session);
-  void work();
-  bool has_work() const { return !ending_.empty(); }
+  /// Erases the rows that the session's subscriptions have under a number without a head, in a job.
+  void erase_subscription_rows(const Session& session, RowNumber number);
   /// For ZoneHistory::keep_only().
   void add_zones(std::set<const Config*>& used) const {
     for (const auto& session : ending_) used.insert(session->zone);
@@ -60,10 +60,11 @@ class SessionLife {
   void drop_replaced_will(std::string_view client_id);
   /// Call before the session moves to a place that would treat the will as its own.
   void drop_delegated_will(Session& session) {
+    (void)assign_will(session);
     if (session.will && session.will->owner == WillOwner::peers) drop_will(session);
   }
   /// Gives all wills that are WillOwner::undecided to `owner`.
-  void assign_wills(WillOwner owner);
+  void assign_wills(WillOwner owner, Now now);
   void set_running(const RunningProcesses& running) { world_.delivery.set_running(running); }
   /// While on, a replica of this node's sessions may be serving their clients: see node::ReplicaDoubt.
   void keep_expired(bool on) { keeps_expired_ = on; }
@@ -85,6 +86,9 @@ class SessionLife {
   /// Each call tears down at most one slice of the session; false: more remains.
   bool unsubscribe_some(Session& session);
   bool take_apart(Session& session);
+  bool take_apart_ended(Budget& budget, Now now);
+  /// Applies assign_wills() to one session. False: its will was not undecided.
+  bool assign_will(Session& session) const;
   /// Ends the session's group memberships; messages on their way to it stay.
   void leave_groups(Session& session);
   void leave_queue(Session& session, Now now);
@@ -97,6 +101,7 @@ class SessionLife {
   World& world_;
   Publishing& publishing_;
   Presence& presence_;
+  WillOwner assigned_owner_ = WillOwner::undecided;
   bool keeps_expired_ = false;
   bool handling_due_ = false;
   std::deque<std::unique_ptr<Session>> ending_;

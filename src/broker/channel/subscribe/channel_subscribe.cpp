@@ -91,7 +91,7 @@ void raise_packet(Events& events, const Session& session, const mqtt::Unsubscrib
 
 Verdict Subscribing::handle(Channel& channel, const mqtt::Subscribe& packet) {
   if (!PacketSender::fits_codes(channel, packet.subscriptions.size())) return too_large_to_answer;
-  const bool is_large = LargePacket::is_large(channel, packet);
+  const bool is_large = takes_parts(packet);
   if (const Verdict fatal = is_large ? Verdict() : check_available(channel, packet)) return fatal;
   raise_packet(world_.observation.events, *channel.session, packet);
   if (is_large) return LargePacket::start(*this, channel, packet);

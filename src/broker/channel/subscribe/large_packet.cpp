@@ -3,6 +3,8 @@
 #include <functional>
 #include <utility>
 
+#include "broker/channel/authorizing.hpp"
+
 namespace meshmq::broker {
 
 namespace {
@@ -27,12 +29,8 @@ std::vector<std::string_view> filter_texts(std::span<const mqtt::Subscription> p
 
 }  // namespace
 
-bool Subscribing::LargePacket::is_large(const Channel& channel, const mqtt::Subscribe& packet) {
-  if (first_part_size(packet.subscriptions, &mqtt::Subscription::filter) == packet.subscriptions.size())
-    return false;
-  // A backend's verdicts on single filters are valid only in the step that they were fetched for.
-  const CachedAuthorization* authorization = authorization_of(channel);
-  return authorization == nullptr || !authorization->asks_about_topics();
+bool Subscribing::takes_parts(const mqtt::Subscribe& packet) {
+  return first_part_size(packet.subscriptions, &mqtt::Subscription::filter) < packet.subscriptions.size();
 }
 
 bool Subscribing::LargePacket::is_large(const mqtt::Unsubscribe& packet) {
@@ -88,10 +86,17 @@ void Subscribing::LargePacket::schedule() {
 
 void Subscribing::LargePacket::advance(Channel& channel, Now now) {
   if (checked_ < wanted_.size()) {
+    if (channel.zone->acl_deny_disconnect && awaits_backend(channel, checked_, now)) return;
     const Verdict fatal = check(channel, take_part(checked_));
     return fatal ? owner_.closing_.fail(channel, *fatal, now) : schedule();
   }
-  applied_ < wanted_.size() ? apply(channel, take_part(applied_)) : acknowledge(channel);
+  if (applied_ == wanted_.size()) return acknowledge(channel);
+  if (!awaits_backend(channel, applied_, now)) apply(channel, take_part(applied_));
+}
+
+bool Subscribing::LargePacket::awaits_backend(Channel& channel, std::size_t position, Now now) {
+  const auto retry = std::bind_front(&LargePacket::schedule, shared_from_this());
+  return !whole_.unsubscribes && owner_.authorizing_.holds_back(channel, take_part(position), retry, now);
 }
 
 Subscribing::LargePacket::Part Subscribing::LargePacket::take_part(std::size_t& position) const {

@@ -14,7 +14,6 @@ namespace meshmq::broker {
 /// disconnects, the remaining parts are dropped: nothing was acknowledged.
 class Subscribing::LargePacket : public std::enable_shared_from_this<LargePacket> {
  public:
-  static bool is_large(const Channel& channel, const mqtt::Subscribe& packet);
   static bool is_large(const mqtt::Unsubscribe& packet);
   static Verdict start(Subscribing& owner, Channel& channel, const mqtt::Subscribe& packet);
   static Verdict start(Subscribing& owner, Channel& channel, const mqtt::Unsubscribe& packet);
@@ -27,6 +26,7 @@ class Subscribing::LargePacket : public std::enable_shared_from_this<LargePacket
   void begin(Channel& channel);
   void schedule();
   void advance(Channel& channel, Now now);
+  bool awaits_backend(Channel& channel, std::size_t position, Now now);
   Part take_part(std::size_t& position) const;
   mqtt::Subscribe as_subscribe(Part part) const;
   Verdict check(Channel& channel, Part part);

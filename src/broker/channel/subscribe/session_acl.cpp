@@ -41,8 +41,10 @@ std::string_view without_group(std::string_view filter) {
 }
 
 /// As they are stored: mounted, shared ones with their group.
-std::vector<std::pair<std::string, mqtt::QoS>> stored_filters(const Session& session) {
-  std::vector<std::pair<std::string, mqtt::QoS>> filters;
+/// Each is valid until its subscription ends.
+std::vector<std::pair<std::string_view, mqtt::QoS>> stored_filters(const Session& session) {
+  std::vector<std::pair<std::string_view, mqtt::QoS>> filters;
+  filters.reserve(session.subscription_count());
   for (const SubscriptionRef& ref : session.subscriptions)
     filters.emplace_back(SubscriptionTable::filter_of(*ref.list), (*ref.list)[ref.index].options.qos());
   if (!session.shared) return filters;
@@ -212,7 +214,7 @@ void reauthorize(World& world, Channel& channel, Resumption resumption, Now now)
     if (is_below_mountpoint(filter, session.mountpoint()))
       log_acl_denial(world, channel, AclAction::subscribe,
                      without_group(filter).substr(session.mountpoint().size()), {qos});
-    revoke_subscription(world, session, filter);
+    revoke_subscription(world, session, std::string(filter));
     ++revoked;
   }
   if (revoked != 0) {

@@ -19,6 +19,8 @@
 
 namespace meshmq::broker {
 
+class Authorizing;
+
 /// A subscription is effective for this worker's publishers at once. SUBACK is sent when the whole cluster
 /// has the route (Router::subscribe), followed by the retained messages in order. Thread rule: one owner.
 class Subscribing {
@@ -26,7 +28,11 @@ class Subscribing {
   /// The result of a subscription that an operator requested. Must not call the broker.
   using Outcome = std::function<void(mqtt::ReasonCode)>;
 
-  Subscribing(World& world, Closing& closing) : world_(world), closing_(closing) {}
+  Subscribing(World& world, Closing& closing, Authorizing& authorizing)
+      : world_(world), closing_(closing), authorizing_(authorizing) {}
+
+  /// The packet is too large for one step, and each part is authorized when its turn comes.
+  static bool takes_parts(const mqtt::Subscribe& packet);
 
   Verdict handle(Channel& channel, const mqtt::Subscribe& packet);
   Verdict handle(Channel& channel, const mqtt::Unsubscribe& packet);
@@ -152,6 +158,7 @@ class Subscribing {
 
   World& world_;
   Closing& closing_;
+  Authorizing& authorizing_;
   bool routes_changed_ = false;  ///< by an UNSUBSCRIBE: other nodes must be told
   std::string rewritten_;        ///< buffer of real_filter()
   std::string mounted_;

@@ -41,7 +41,8 @@ SessionCounts shares_of_excess(std::size_t own, const SessionCounts& others, std
 // ---------------------------------------------------------------- candidates
 
 void SessionSpread::after_failover(const std::vector<std::string>& client_ids, Now now) {
-  promoted_.insert(client_ids.begin(), client_ids.end());
+  promoted_.reserve(promoted_.size() + client_ids.size());
+  for (const std::string& client_id : client_ids) promoted_.insert(moves_.key_of(client_id));
   promoted_at_ = now.mono;
 }
 
@@ -73,11 +74,11 @@ void SessionSpread::handle(MovableSessions& m) {
     const bool of_sink = client_id.starts_with(broker::lane_prefix);
     if ((broker::is_lane(client_id) && !of_sink) || !moves_.has_session(client_id)) continue;
     const std::size_t bytes_max = of_sink ? config_.broker.paging.bulk.bytes : failover_queue_bytes;
-    if (for_failover_ && (bytes > bytes_max || !promoted_.contains(client_id))) continue;
+    if (for_failover_ && (bytes > bytes_max || !promoted_.contains(moves_.key_of(client_id)))) continue;
     const RowStamp stamp = moves_.row_of(client_id).stamp;
     (of_sink ? lanes_ : clients_).push_back({std::move(client_id), bytes, stamp});
   }
-  if (--unanswered_ != 0) return;
+  if (!m.last || --unanswered_ != 0) return;
   if (for_failover_) return plan_after_failover();
   count_ = clients_.size();
 }
@@ -85,7 +86,7 @@ void SessionSpread::handle(MovableSessions& m) {
 // ---------------------------------------------------------------- destinations
 
 void SessionSpread::plan_after_failover() {
-  promoted_ = {};
+  promoted_ = decltype(promoted_)();
   if (clients_.size() < config_.spread_sessions_min) clients_.clear();
   SessionCounts others;
   for (const std::string& node : cluster_.lasting()) {
@@ -101,9 +102,11 @@ void SessionSpread::rebalance(const SessionCounts& others) {
 void SessionSpread::plan(const SessionCounts& others, std::size_t tolerance) {
   plan_lanes(others);
   std::vector<Candidate> clients = std::exchange(clients_, {});
-  std::ranges::sort(clients, {}, [](const Candidate& one) { return std::tie(one.bytes, one.client_id); });
+  const auto rank = [](const Candidate& one) { return std::tie(one.bytes, one.client_id); };
+  const SessionCounts shares = shares_of_excess(clients.size(), others, tolerance);
+  if (!shares.empty()) std::ranges::sort(clients, {}, rank);
   auto next = clients.begin();
-  for (const auto& [node, share] : shares_of_excess(clients.size(), others, tolerance)) {
+  for (const auto& [node, share] : shares) {
     for (std::size_t i = 0; i < share; ++i) planned_.emplace_back(std::move(*next++)).node = node;
   }
 }

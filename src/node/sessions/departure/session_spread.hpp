@@ -1,13 +1,13 @@
 #pragma once
 // Moves offline sessions and the lanes of sinks to nodes that have fewer.
 
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <map>
 #include <optional>
 #include <string>
-#include <unordered_set>
 #include <vector>
 
 #include "cluster/cluster.hpp"
@@ -73,7 +73,7 @@ class SessionSpread {
   ControlPorts& ports_;
   const cluster::Cluster& cluster_;
   SessionMoves& moves_;
-  std::unordered_set<std::string> promoted_;
+  boost::unordered_flat_set<ClientKey> promoted_;
   TimePoint promoted_at_{};
   bool for_failover_ = false;
   std::uint64_t round_ = 0;

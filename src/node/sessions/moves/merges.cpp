@@ -67,11 +67,13 @@ bool Merges::promote(const std::string& primary, const ClientRow& row, SessionPr
   return true;
 }
 
-void Merges::end_promotion(Now now) {
-  for (const MoveId& source : std::exchange(promoted_, {})) {
-    const std::string client_id = context_.arrivals.end_source(source, now);
+bool Merges::end_promotion(Budget& budget, Now now) {
+  for (; !promoted_.empty() && !budget.exhausted(); promoted_.pop_front()) {
+    budget.spend(Budget::heavy_row / 2);
+    const std::string client_id = context_.arrivals.end_source(promoted_.front(), now);
     if (!client_id.empty()) check(client_id);
   }
+  return promoted_.empty();
 }
 
 }  // namespace meshmq::node

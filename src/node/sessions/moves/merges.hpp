@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <set>
 #include <string>
@@ -30,7 +31,7 @@ class Merges {
   /// See SessionMoves.
   [[nodiscard]] bool promote(const std::string& primary, const ClientRow& row, SessionPromoted promoted,
                              Now now);
-  void end_promotion(Now now);
+  bool end_promotion(Budget& budget, Now now);
 
  private:
   /// False: the session is moving; try again later.
@@ -40,7 +41,7 @@ class Merges {
   std::set<std::string> unchecked_;
   std::vector<std::string> claimed_;  ///< client ids whose older sessions are being requested
   std::map<std::string, std::set<std::string>> unreachable_;  ///< client ids, by the node that is down
-  std::vector<MoveId> promoted_;                              ///< sources in Arrivals, until end_promotion()
+  std::deque<MoveId> promoted_;                               ///< sources in Arrivals, until end_promotion()
 };
 
 }  // namespace meshmq::node

@@ -77,8 +77,8 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
                              Now now) {
     return merges_.promote(primary, row, std::move(promoted), now);
   }
-  /// The hints that were stored for the primary have been replayed.
-  void end_promotion(Now now) { merges_.end_promotion(now); }
+  /// The hints that were stored for the primary have been replayed. False: call again for more sessions.
+  bool end_promotion(Budget& budget, Now now) { return merges_.end_promotion(budget, now); }
   void replicas_changed(Now now) { incoming_.replicas_changed(now); }
   /// No session leaves or is merged until resume(): those from the disk may have failed over.
   void suspend() { outgoing_.suspend(); }
