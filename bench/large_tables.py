@@ -5,11 +5,13 @@ usage: large_tables.py [--rows N] [--per-client N] [--only REGEX] [--bin DIRECTO
 
 A node gets --rows each of retained messages, users and subscriptions. The requests are every GET route of its OpenAPI
 document and every listing command of its help. A step's CPU time is what the node logs, from 20 ms on.
+Two more nodes then move, end, promote and discard sessions with a tenth of the rows (--only sessions).
 Updates RESULTS.md. Exits with 1 if a step takes 20 ms, or an export or import 100 MB beyond the data.
 """
 
 import argparse
 import base64
+import collections
 import concurrent.futures
 import contextlib
 import functools
@@ -156,12 +158,61 @@ def join(node: MeshNode, member: MeshNode, rows: int) -> None:
     wait_for_rows(node, rows, "retained", "routes")
 
 
+def fill_session(node: MeshNode, client_id: bytes, pattern: bytes, count: int) -> None:
+    with connect(node.port, client_id, clean=False) as client:
+        for first in range(0, count, 5000):
+            subscribe(client, [pattern % number for number in range(first, min(count, first + 5000))])
+
+
+def wait_for_count(node: MeshNode, name: str, count: int) -> None:
+    wait_until(lambda: node.number("stats", f"{name}.count") == count, f"{count} {name}", PATIENCE, pause=0.5)
+
+
+def session_operations(nodes: list[MeshNode], count: int) -> Iterator[Operation]:
+    """A sequence on two empty nodes. `nodes` holds those that run."""
+    stays, fails = nodes
+
+    def reconnect(clean: bool, emptied: MeshNode) -> None:
+        connect(stays.port, b"gateway", clean=clean).close()
+        wait_for_count(emptied, "subscriptions", 0)
+
+    def crash() -> None:
+        nodes.remove(fails)
+        fails.process.kill()
+        fails.process.wait()
+
+    def promote() -> None:
+        crash()
+        wait_until(lambda: "Failover: promoted" in stays.log_path.read_text(), "failover", PATIENCE, pause=0.5)
+
+    def discard() -> None:
+        fails.start()
+        nodes.append(fails)
+
+    def remove() -> None:
+        crash()
+        stays.ctl("cluster", "force-leave", fails.name)
+        time.sleep(3)
+
+    fails.ctl("cluster", "join", stays.name)
+    yield "fill one session", lambda: fill_session(fails, b"gateway", b"device/%d/state", count)
+    yield f"move a session with {count:,} subscriptions", lambda: reconnect(False, fails)
+    yield "end that session", lambda: reconnect(True, stays)
+    yield "fill sessions", lambda: fill_subscriptions(fails, count, 1)
+    yield f"promote {count:,} sessions", promote
+    yield "restart and discard them", discard
+    with connect(fails.port, b"member") as member:
+        for first in range(0, count, 1000):
+            subscribe(member, [b"$share/g/jobs/%d" % number for number in range(first, min(count, first + 1000))])
+        yield f"remove a member with {count:,} groups", remove
+
+
 class Meter:
     """Runs operations, and reports those that take noticeable time or memory."""
 
     def __init__(self, nodes: list[MeshNode], report: Report) -> None:
         self.nodes, self.report = nodes, report
-        self.seen = dict.fromkeys(nodes, 0)
+        self.seen = collections.Counter[MeshNode]()
         self.count = self.failures = 0
         self.longest_ms = 0.0
 
@@ -181,7 +232,7 @@ class Meter:
         operation()
         seconds = time.monotonic() - began
         time.sleep(min(seconds, 0.5))  # the log is written by another thread
-        adds_data = name.startswith(("fill", "data import", "cluster join"))
+        adds_data = name.startswith(("fill", "data import", "cluster join", "move", "promote", "restart"))
         data = [status_bytes(node, "VmRSS") for node in self.nodes] if adds_data else before
         extra = max(map(growth, self.nodes, data))
         slow = sorted(self.slow_steps())
@@ -233,13 +284,20 @@ def main() -> int:
     report.table("Operation", "Seconds", "Memory, MB", "Steps of 20 ms or more", "Longest")
     with tempfile.TemporaryDirectory(prefix="meshmq-tables-") as name, contextlib.ExitStack() as stack:
         epmd_port = free_port()
-        nodes = [MeshNode(pathlib.Path(name) / short, options.bin, short, epmd_port) for short in "abc"]
-        for node in nodes:
+
+        def start(short: str) -> MeshNode:
+            node = MeshNode(pathlib.Path(name) / short, options.bin, short, epmd_port)
             node.settings = {"log.level": "info"}
             stack.enter_context(node)
-            stack.callback(node.process.kill)  # a clean stop would hand all sessions over
-        meter = Meter(nodes, report)
+            stack.callback(lambda: node.process.kill())  # a clean stop would hand all sessions over
+            return node
+
+        meter = Meter([start(short) for short in "abc"], report)
         measure(options, meter)
+        if re.search(options.only, "sessions"):
+            meter.nodes = [start(short) for short in "de"]
+            for title, operation in session_operations(meter.nodes, max(1, options.rows // 10)):
+                meter.run(title, operation)
     report.add("")
     report.text(f"""{meter.failures} of {meter.count} operations exceed a limit. The longest step took
         {meter.longest_ms:.0f} ms of CPU time.""")
