@@ -62,7 +62,8 @@ class Universe {
   Scheduler scheduler;
 };
 
-/// Simulated queues are short. Three seeds in four have thresholds low enough to page and stream them, and to slice the jobs on sessions.
+/// Simulated queues are short. Three seeds in four have thresholds low enough to page and stream them, and to
+/// slice the jobs on sessions.
 inline broker::Paging paging_of(std::uint64_t seed) {
   const std::size_t scale = seed % 4;
   if (scale == 0) return {};

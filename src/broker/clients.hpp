@@ -51,9 +51,11 @@ class Clients {
   void turn_away(bool on);
   /// Drops all wills, closes all connections and refuses new ones, or ends that.
   void pause(bool on, Now now);
-  /// Closes up to `count` connections in a job, with 0x9C for MQTT 5 clients. `done` gets their number; sessions are kept.
+  /// Closes up to `count` connections in a job, with 0x9C for MQTT 5 clients. `done` gets their number;
+  /// sessions are kept.
   void send_away(std::size_t count, Now now, std::function<void(std::size_t)> done);
-  /// Closes all connections in a job; MQTT 5 clients receive 0x8B ([MQTT5 3.14.2.1]). `done` gets the client ids of their persistent sessions.
+  /// Closes all connections in a job; MQTT 5 clients receive 0x8B ([MQTT5 3.14.2.1]). `done` gets the client
+  /// ids of their persistent sessions.
   void shut_down(Now now, std::function<void(std::vector<std::string>)> done = {});
 
  private:

@@ -25,7 +25,8 @@ class Authorizing {
 
   /// Whether the packet in `decoder` cannot be handled now. If so, the channel has been paused or closed.
   bool holds_back(Channel& channel, mqtt::PacketType type, mqtt::Decoder& decoder, Now now);
-  /// The same for one part of a large SUBSCRIBE; `retry` follows the backend's response. If false, the verdicts are valid for the current step only.
+  /// The same for one part of a large SUBSCRIBE; `retry` follows the backend's response. If false, the
+  /// verdicts are valid for the current step only.
   bool holds_back(Channel& channel, std::span<const mqtt::Subscription> part, std::function<void()> retry,
                   Now now);
   /// Whether a response from AdmissionPort belongs to answered().

@@ -13,10 +13,13 @@
 
 namespace meshmq::broker {
 
-/// Slices alone would only move the delay into the mailboxes, where other clients' requests queue behind them. So a slice waits until the cluster and the journal have taken the earlier ones. Its budget is Paging::bulk. Thread rule: one owner.
+/// Slices alone would only move the delay into the mailboxes, where other clients' requests queue behind
+/// them. So a slice waits until the cluster and the journal have taken the earlier ones. Its budget is
+/// Paging::bulk. Thread rule: one owner.
 class PacedJobs {
  public:
-  /// After being busy for this long, jobs no longer wait: moves have deadlines, and ended sessions hold memory.
+  /// After being busy for this long, jobs no longer wait: moves have deadlines, and ended sessions hold
+  /// memory.
   static constexpr Duration patience = std::chrono::seconds(8);
   static constexpr std::size_t subscription_units = 4;
 

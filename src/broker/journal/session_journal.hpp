@@ -53,7 +53,8 @@ class SessionJournal {
 
   // --- sessions; their subscriptions are written and erased by the caller
   void open(Session& session) { open(session, reserve_number()); }
-  /// Subscription rows may be written before their session is opened, and erased after it is closed: replay drops those without a head.
+  /// Subscription rows may be written before their session is opened, and erased after it is closed: replay
+  /// drops those without a head.
   RowNumber reserve_number() { return next_row(); }
   void open(Session& session, RowNumber number);
   void write_subscription(RowNumber session, std::string_view filter, std::uint32_t options);

@@ -104,8 +104,8 @@ class SessionTransfer final : public Diversion {
   void promote_replica(ReplayedSession& replayed, bool newer, Now now, BacklogId backlog = 0);
   /// Delivers a hint for a node to the durable sessions that have left that node.
   void follow(const JournalHint& late, Now now);
-  /// A job that drops the sessions that were read from the disk, because their replica has been promoted elsewhere. It
-  /// lacks the rows from `first_row` on.
+  /// A job that drops the sessions that were read from the disk, because their replica has been promoted
+  /// elsewhere. It lacks the rows from `first_row` on.
   Jobs::Step discard_restored(RowNumber first_row);
   /// The client resends an unrouted QoS 2 message elsewhere, and a crash here would route it too. This closes
   /// the connection, and returns false until the record is erased, for a second at most.
