@@ -1,12 +1,15 @@
 #include "os/crash_handler.hpp"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
 #include <atomic>
 #include <chrono>
 #include <exception>
+#include <filesystem>
+#include <fstream>
 #include <utility>
 
 #include "base/assertion_failure.hpp"
@@ -24,6 +27,7 @@ constexpr std::size_t report_bytes_max = 16 * 1024;
 /// A hung disk or a full pipe must not keep a crashed node from ending, because failover waits for that.
 constexpr unsigned report_seconds_max = 3;
 
+using ThreadName = FixedText<16>;
 using Cause = FixedText<1024>;
 using Report = FixedText<report_bytes_max>;
 using LogEntry = FixedText<3 * report_bytes_max>;
@@ -34,8 +38,14 @@ struct CrashState {
   SignalStack main_stack{};
   std::atomic<pid_t> reporting_thread{0};
   std::atomic<int> signal{SIGABRT};
+  std::atomic<pid_t> stalled_thread{0};
+  ThreadName stalled_name{};              ///< changes only while `stalled_thread` is 0
+  std::atomic<pid_t> thread_to_trace{0};  ///< has been asked to finish the report
+  bool cause_printed = false;
+  FixedText<32> time{};
   Report report{};
   LogEntry text{};
+  LogEntry json_cause{};
   LogEntry json{};
 };
 CrashState* crash = nullptr;
@@ -106,12 +116,11 @@ void add_json_escaped(LogEntry& entry, std::string_view text) {
   }
 }
 
-std::string_view json_entry(std::string_view time, std::string_view report) {
-  LogEntry& entry = crash->json;
-  entry.add(R"({{"time":"{}","level":"critical","node":")", time);
+std::string_view report_as_json(LogEntry& entry) {
+  entry.add(R"({{"time":"{}","level":"critical","node":")", crash->time.view());
   add_json_escaped(entry, crash->options.node);
   entry.add(R"(","msg":")");
-  add_json_escaped(entry, report);
+  add_json_escaped(entry, crash->report.view());
   entry.add("\"}}\n");
   return entry.view();
 }
@@ -132,27 +141,56 @@ void write_to_file(const std::string& path, int flags, std::string_view text) {
   ::close(descriptor);
 }
 
-[[noreturn]] void finish_report(const Cause& cause, const void* signal_context) {
-  const CrashOptions& options = crash->options;
-  char name[16] = "control";
-  if (::gettid() != ::getpid()) ::prctl(PR_GET_NAME, name);
-  const auto time = current_time();
-  crash->report.add("{} crashed in thread {}: {}", options.build, std::string_view(name), cause.view());
-  // Unwinding a corrupt stack can crash again, so the cause is saved first.
-  crash->text.add("{} [critical] {}", time.view(), crash->report.view());
-  write_to_file(options.report_file, O_TRUNC, crash->text.view());
+bool stderr_has_room() {
+  pollfd output{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
+  return ::poll(&output, 1, 0) == 1 && output.revents == POLLOUT;
+}
 
-  const std::size_t headline_bytes = crash->report.view().size();
-  add_frames(crash->report, StackTrace(signal_context));
-  crash->text.add("{}\n", crash->report.view().substr(headline_bytes));
+ThreadName name_of_this_thread() {
+  char bytes[16] = "control";
+  if (::gettid() != ::getpid()) ::prctl(PR_GET_NAME, bytes);
+  ThreadName name;
+  name.add("{}", std::string_view(bytes));
+  return name;
+}
+
+/// Comes first, because unwinding takes locks and can crash again. The disk can hang too, so stderr precedes
+/// it, unless that is a full pipe.
+void report_cause(const ThreadName& thread, const Cause& cause) {
+  const CrashOptions& options = crash->options;
+  crash->time = current_time();
+  crash->report.add("{} crashed in thread {}: {}", options.build, thread.view(), cause.view());
+  crash->text.add("{} [critical] {}\n", crash->time.view(), crash->report.view());
+  crash->cause_printed = stderr_has_room();
+  if (crash->cause_printed)
+    write_fully(STDERR_FILENO, options.json ? report_as_json(crash->json_cause) : crash->text.view());
   write_to_file(options.report_file, O_TRUNC, crash->text.view());
-  const auto entry = options.json ? json_entry(time.view(), crash->report.view()) : crash->text.view();
+}
+
+[[noreturn]] void report_stack(const void* signal_context) {
+  const CrashOptions& options = crash->options;
+  const std::size_t printed_bytes = crash->cause_printed && !options.json ? crash->text.view().size() : 0;
+  const std::size_t first_line_bytes = crash->report.view().size() + 1;
+  add_frames(crash->report, StackTrace(signal_context));
+  crash->text.add("{}\n", crash->report.view().substr(first_line_bytes));
+  write_to_file(options.report_file, O_TRUNC, crash->text.view());
+  const auto entry = options.json ? report_as_json(crash->json) : crash->text.view();
   write_to_file(options.log_file, O_APPEND, entry);
-  write_fully(STDERR_FILENO, entry);
+  write_fully(STDERR_FILENO, entry.substr(printed_bytes));
   end_process();
 }
 
+/// A thread can unwind only its own stack. If it is stuck in the kernel, the alarm ends the process.
+[[noreturn]] void report_stack_of(pid_t thread, const void* own_context) {
+  if (thread == ::gettid()) report_stack(own_context);
+  crash->reporting_thread = thread;
+  crash->thread_to_trace = thread;
+  ::tgkill(::getpid(), thread, SIGABRT);
+  while (true) ::pause();
+}
+
 void on_fatal_signal(int number, siginfo_t* info, void* context) {
+  if (pid_t self = ::gettid(); crash->thread_to_trace.compare_exchange_strong(self, 0)) report_stack(context);
   begin_report(number);
   Cause cause;
   for (const FatalSignal& signal : fatal_signals) {
@@ -161,7 +199,14 @@ void on_fatal_signal(int number, siginfo_t* info, void* context) {
   const bool from_kernel = info->si_code > 0;
   if (from_kernel) cause.add(" at address {}", info->si_addr);
   if (!from_kernel && info->si_pid != ::getpid()) cause.add(", sent by process {}", info->si_pid);
-  finish_report(cause, context);
+  const bool aborts_process = number == SIGABRT && (info->si_code == SI_USER || info->si_code == SI_QUEUE);
+  if (const pid_t stalled = crash->stalled_thread; stalled != 0 && aborts_process) {
+    cause.add(", while this thread was stalled");
+    report_cause(crash->stalled_name, cause);
+    report_stack_of(stalled, context);
+  }
+  report_cause(name_of_this_thread(), cause);
+  report_stack(context);
 }
 
 [[noreturn]] void on_terminate() {
@@ -177,7 +222,19 @@ void on_fatal_signal(int number, siginfo_t* info, void* context) {
   } catch (...) {
     cause.add("uncaught exception of an unknown type");
   }
-  finish_report(cause, nullptr);
+  report_cause(name_of_this_thread(), cause);
+  report_stack(nullptr);
+}
+
+/// 0 if there is none.
+pid_t thread_named(std::string_view name) {
+  std::error_code error;
+  for (const auto& task : std::filesystem::directory_iterator("/proc/self/task", error)) {
+    std::ifstream file(task.path() / "comm");
+    if (std::string line; std::getline(file, line) && line == name)
+      return std::stoi(task.path().filename().string());
+  }
+  return 0;
 }
 
 }  // namespace
@@ -193,6 +250,15 @@ void install_crash_handler(CrashOptions options) {
     action.sa_flags = SA_SIGINFO | SA_ONSTACK;
     ::sigaction(signal.number, &action, nullptr);
   }
+}
+
+void set_stalled_thread(std::string_view name) {
+  if (crash == nullptr) return;
+  crash->stalled_thread = 0;
+  if (name.empty()) return;
+  crash->stalled_name = {};
+  crash->stalled_name.add("{}", name);
+  crash->stalled_thread = thread_named(name);
 }
 
 }  // namespace meshmq::os

@@ -2,6 +2,7 @@
 // Reports fatal signals, failed assertions and uncaught exceptions, with a stack trace.
 
 #include <string>
+#include <string_view>
 
 namespace meshmq::os {
 
@@ -17,5 +18,9 @@ struct CrashOptions {
 /// After the report, the process ends by the original signal, so exit status and core dump are unchanged.
 /// Call it once, on the main thread. Signals that a sanitizer handles are left to it.
 void install_crash_handler(CrashOptions options);
+
+/// A watchdog sends SIGABRT to the whole process. From now on, its report names and traces this thread instead
+/// of the one that receives the signal. An empty name undoes that. Call it on the main thread.
+void set_stalled_thread(std::string_view name);
 
 }  // namespace meshmq::os

@@ -62,8 +62,6 @@ using namespace std::chrono_literals;
 constexpr int success = 0;
 constexpr int exit_failure = 1;
 constexpr auto start_wait = 60s;
-/// Beyond cluster.handover_wait.
-constexpr auto stop_wait = 60s;
 constexpr rlim_t descriptors_recommended = 1024;
 
 void print(const std::string& line) {

@@ -205,7 +205,8 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   SinkWiring sinks_{io_, shell_, config_.node.name, log_};
   HookWiring hooks_{io_, shell_, worker_pointers_, log_};
   Management management_{io_, config_, log_};
-  ServiceManager service_{io_, [this] { return turns(); }};
+  ServiceManager service_{io_, [this] { return turns(); }, log_};
+  Duration handover_wait_ = config_.node.handover_wait;  ///< can change at run time
   RuntimeConfig conf_;
   PinExchange pins_{config_, conf_, shell_, host_, log_};
   DriftSource drift_{config_, conf_.running(), acl_};
@@ -431,6 +432,7 @@ void NodeProcess::Impl::reconfigure(const RuntimeConfig::Applied& applied) {
   statsd_.reconfigure(config);
   drift_.reconfigure(config);
   if (applied.keys.contains("mqtt.client_attrs_language")) (void)set_client_attributes(config, shell_, log_);
+  handover_wait_ = config.node.handover_wait;
   if (applied.keys.contains("log.level") || applied.keys.contains("log.primary_log_level")) {
     host_.set_log_level(config.log.level);
     if (config.log.primary_level) host_.records().set_primary_level(*config.log.primary_level);
@@ -522,7 +524,7 @@ std::size_t NodeProcess::Impl::connections() const {
 void NodeProcess::Impl::shut_down() {
   stopping_ = true;
   host_.set_stopping();
-  service_.stopping();
+  service_.stopping(handover_wait_);
   log_.info("Stopping");
   for (const admin::ListenerInfo& listener : host_.listeners()) {
     options_.say(fmt::format("Stop {} listener on {} successfully.", listener.id, listener.listen_on));

@@ -14,6 +14,8 @@
 #include <utility>
 
 #include "net/io/unique_fd.hpp"
+#include "os/crash_handler.hpp"
+#include "server/process/life_cycle.hpp"
 
 namespace meshmq::server {
 
@@ -57,12 +59,17 @@ std::chrono::microseconds watchdog_time() {
 
 bool Pulse::goes_on(const std::vector<std::uint64_t>& turns) {
   const std::vector<std::uint64_t> last = std::exchange(last_, turns);
+  stalled_.reset();
   if (last.size() != turns.size()) return true;
-  return std::equal(turns.begin(), turns.end(), last.begin(), std::not_equal_to<>());
+  for (std::size_t i = 0; i < turns.size() && !stalled_; ++i) {
+    if (turns[i] == last[i]) stalled_ = i;
+  }
+  return !stalled_;
 }
 
-ServiceManager::ServiceManager(boost::asio::io_context& io, std::function<std::vector<std::uint64_t>()> turns)
-    : turns_(std::move(turns)), timer_(io), interval_(watchdog_time() / 2) {}
+ServiceManager::ServiceManager(boost::asio::io_context& io, std::function<std::vector<std::uint64_t>()> turns,
+                               Logger log)
+    : turns_(std::move(turns)), log_(log), timer_(io), interval_(watchdog_time() / 2) {}
 
 void ServiceManager::ready(const std::string& status) {
   notify(fmt::format("READY=1\nSTATUS={}", status));
@@ -73,8 +80,12 @@ void ServiceManager::reloading() {
   notify("RELOADING=1\nSTATUS=Reloading the configuration");
 }
 
-void ServiceManager::stopping() {
-  notify("STOPPING=1\nSTATUS=Handing over or saving sessions");
+void ServiceManager::stopping(std::chrono::milliseconds handover_wait) {
+  // The key has no upper bound, and microseconds would overflow.
+  const std::chrono::microseconds time =
+      std::min<std::chrono::milliseconds>(handover_wait, std::chrono::years(1)) + stop_wait;
+  notify(fmt::format("STOPPING=1\nSTATUS=Handing over or saving sessions\nEXTEND_TIMEOUT_USEC={}",
+                     time.count()));
 }
 
 void ServiceManager::status(const std::string& text) {
@@ -85,9 +96,22 @@ void ServiceManager::arm_watchdog() {
   timer_.expires_after(interval_);
   timer_.async_wait([this](boost::system::error_code error) {
     if (error) return;
-    if (pulse_.goes_on(turns_())) notify("WATCHDOG=1");
+    check_workers();
     arm_watchdog();
   });
+}
+
+/// Under light load, the thread of worker 0 serves the others too. So of several stalled workers, it is the
+/// first whose own thread is stuck.
+void ServiceManager::check_workers() {
+  const auto before = pulse_.stalled();
+  if (pulse_.goes_on(turns_())) notify("WATCHDOG=1");
+  const auto stalled = pulse_.stalled();
+  if (stalled == before) return;
+  const std::string thread = stalled ? fmt::format("worker-{}", *stalled) : "";
+  os::set_stalled_thread(thread);
+  if (stalled)
+    log_.error("The thread {} is stalled. Unless it recovers, the watchdog will abort the node", thread);
 }
 
 }  // namespace meshmq::server

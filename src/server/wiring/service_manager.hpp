@@ -6,8 +6,11 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
+
+#include "base/log.hpp"
 
 namespace meshmq::server {
 
@@ -16,9 +19,12 @@ class Pulse {
  public:
   /// True if every number has changed since the last call; the first call has nothing to compare with.
   bool goes_on(const std::vector<std::uint64_t>& turns);
+  /// The first number that had not changed at the last call.
+  std::optional<std::size_t> stalled() const { return stalled_; }
 
  private:
   std::vector<std::uint64_t> last_;
+  std::optional<std::size_t> stalled_;
 };
 
 /// Does nothing without a service manager. The watchdog (WatchdogSec=) is fed from the control thread's loop,
@@ -28,19 +34,23 @@ class ServiceManager {
  public:
   /// `turns` of the workers; called on the control thread. They must grow several times in half the
   /// watchdog's time.
-  ServiceManager(boost::asio::io_context& io, std::function<std::vector<std::uint64_t>()> turns);
+  ServiceManager(boost::asio::io_context& io, std::function<std::vector<std::uint64_t>()> turns,
+                 Logger log = {});
 
   /// Clients are accepted, or are again after reloading().
   void ready(const std::string& status);
   void reloading();
-  void stopping();
+  /// Extends the stop timeout (TimeoutStopSec=) if it is too short for cluster.handover_wait.
+  void stopping(std::chrono::milliseconds handover_wait = {});
   /// For `systemctl status`.
   void status(const std::string& text);
 
  private:
   void arm_watchdog();
+  void check_workers();
 
   std::function<std::vector<std::uint64_t>()> turns_;
+  Logger log_;
   boost::asio::steady_timer timer_;
   std::chrono::microseconds interval_{0};  ///< 0: there is no watchdog
   Pulse pulse_;
