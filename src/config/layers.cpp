@@ -9,6 +9,7 @@
 
 #include <fstream>
 #include "base/read_all.hpp"
+#include "config/container_image.hpp"
 #include "config/emqx5/translate.hpp"
 #include "config/emqx5_layer.hpp"
 #include "config/installed.hpp"
@@ -255,6 +256,7 @@ Layers read_layers(const Request& request) {
       layers.file.errors.push_back(source.error().message);
     }
   }
+  if (const auto installed = installed_file()) adapt_to_container_image(*installed, layers.file);
   layers.saved = request.saved;
   read_environment_and_emqx5(names_emqx5 ? request.file : std::nullopt, request.environment, layers);
   layers.arguments = read_arguments(request.arguments);

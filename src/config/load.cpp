@@ -65,6 +65,11 @@ bool ends_name_with_slash(std::string_view mountpoint) {
   return ended;
 }
 
+/// The second is the placeholder in packaging/kubernetes/meshmq.yaml.
+bool is_public_cookie(std::string_view cookie) {
+  return cookie == default_cookie || cookie == "CHANGE-ME";
+}
+
 class Loader {
  public:
   using Environment = std::span<const std::pair<std::string, std::string>>;
@@ -502,7 +507,7 @@ class Loader {
           "nodes use TLS");
     }
     const std::string& name = config.node.name;
-    if (config.mesh.cookie == default_cookie && !is_loopback(name.substr(name.find('@') + 1))) {
+    if (is_public_cookie(config.mesh.cookie) && !is_loopback(name.substr(name.find('@') + 1))) {
       result_.warnings.push_back(fmt::format(
           "!!!! node.cookie has its publicly known default value and {} is not a loopback address: anyone "
           "who can reach this node can join its cluster. Set node.cookie to a secret.",

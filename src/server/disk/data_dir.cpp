@@ -77,10 +77,16 @@ Result<void> sync_directory(const std::filesystem::path& path) {
 Result<DataDir> DataDir::open(const std::string& path) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
-  if (error) return fail(Errc::io, "cannot create the data directory " + path + ": " + error.message());
+  if (error)
+    return fail(Errc::io,
+                "cannot create the data directory " + path + ": " + error.message() + " (node.data_dir)");
   const std::string lock_path = path + "/" + lock_name;
   Fd lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640));
-  if (lock.get() < 0) return system_failure("cannot use the data directory " + path);
+  if (lock.get() < 0) {
+    auto failure = system_failure("cannot use the data directory " + path);
+    failure.value().message += fmt::format(" (node.data_dir must be writable by user {})", ::geteuid());
+    return failure;
+  }
   struct flock whole = whole_file();
   if (::fcntl(lock.get(), F_OFD_SETLK, &whole) != 0) {
     return fail(
