@@ -12,7 +12,7 @@ fullnameOverride: ""
 commonLabels: {}
 
 image:
-  # An image with meshmq and meshmq_ctl in its PATH.
+  # An image with meshmq and meshmq_ctl in its PATH. In a source checkout, the default is only a placeholder.
   repository: meshmq/meshmq
   # Default: the chart's appVersion.
   tag: ""
@@ -143,6 +143,7 @@ minReadySeconds: 0
 
 # How long a terminating pod keeps serving, so that load balancers stop sending it new clients first.
 preStopSeconds: 5
+# If the values set cluster.handover_wait, this is raised to at least preStopSeconds + that wait + 60.
 terminationGracePeriodSeconds: 60
 
 # Overrides for the timing of the probes: {periodSeconds: 5, failureThreshold: 2}.
@@ -180,6 +181,8 @@ securityContext:
   capabilities:
     drop: [ALL]
   readOnlyRootFilesystem: true
+# Set these in production: {requests: {cpu: 1, memory: 1Gi}, limits: {memory: 1Gi}}. Pods without requests are evicted
+# first. Without limits, node.workers and node.memory_mark follow the size of the whole host.
 resources: {}
 priorityClassName: ""
 nodeSelector: {}
