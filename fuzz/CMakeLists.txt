@@ -1,9 +1,13 @@
 # One program per parser of untrusted input. Built by `make fuzz` with Clang, they search for new inputs. In the
-# AddressSanitizer build they replay the known ones (replay.cpp), as the test fuzz.replay.
+# AddressSanitizer build they replay the known ones (replay.cpp), as the test fuzz.replay. The release build
+# only links them (`make test-release`), from the same parts as Clang, to find what the lists below lack.
 
 add_custom_target(fuzzers)
 # Each of these is a few files that have nothing to do with each other.
 set(CMAKE_UNITY_BUILD OFF)
+if(NOT MESHMQ_FUZZ)
+  add_library(fuzz_replay OBJECT replay.cpp)
+endif()
 
 # meshmq_fuzzer(NAME [DEPS modules...] [SOURCES more files...]): fuzz_NAME from NAME.cpp
 function(meshmq_fuzzer NAME)
@@ -14,7 +18,7 @@ function(meshmq_fuzzer NAME)
   if(MESHMQ_FUZZ)
     target_link_options(fuzz_${NAME} PRIVATE -fsanitize=fuzzer)
   else()
-    target_sources(fuzz_${NAME} PRIVATE replay.cpp)
+    target_link_libraries(fuzz_${NAME} PRIVATE fuzz_replay)
   endif()
   add_dependencies(fuzzers fuzz_${NAME})
 endfunction()
@@ -23,20 +27,28 @@ set(src ${CMAKE_SOURCE_DIR}/src)
 add_library(fuzzed_config INTERFACE)
 add_library(fuzzed_jwt INTERFACE)
 add_library(fuzzed_wire INTERFACE)
+# Clang compiles only what the fuzzers need of the larger modules.
+set(jwt_sources ${src}/access/json_rights.cpp ${src}/access/jwt_key.cpp ${src}/access/jwt_token.cpp
+                ${src}/admin/context/acl_json.cpp)
+set(wire_sources
+    ${src}/cluster/forwarding/forward.cpp ${src}/cluster/forwarding/forward_wire.cpp
+    ${src}/cluster/contract/membership.cpp ${src}/cluster/contract/wire.cpp
+    ${src}/node/replication/replica_wire.cpp ${src}/node/tables/plain_rows.cpp
+    ${src}/node/exclusive/exclusive_rows.cpp ${src}/node/sessions/moves/session_wire.cpp ${src}/node/wills/will_rows.cpp)
 if(MESHMQ_FUZZ)
-  # Clang compiles only what the fuzzers need of the larger modules.
   file(GLOB_RECURSE config_sources CONFIGURE_DEPENDS ${src}/config/*.cpp)
   list(FILTER config_sources EXCLUDE REGEX "_test\\.cpp$")
   target_sources(fuzzed_config INTERFACE ${config_sources} ${src}/url/url.cpp)
   target_link_libraries(fuzzed_config INTERFACE meshmq_boost_url)
-  target_sources(fuzzed_jwt INTERFACE ${src}/access/json_rights.cpp ${src}/access/jwt_key.cpp ${src}/access/jwt_token.cpp
-                                      ${src}/admin/context/acl_json.cpp ${CMAKE_SOURCE_DIR}/cmake/boost_json.cpp)
-  target_sources(
-    fuzzed_wire
-    INTERFACE ${src}/cluster/forwarding/forward.cpp ${src}/cluster/forwarding/forward_wire.cpp
-              ${src}/cluster/contract/membership.cpp ${src}/cluster/contract/wire.cpp
-              ${src}/node/replication/replica_wire.cpp ${src}/node/tables/plain_rows.cpp
-              ${src}/node/exclusive/exclusive_rows.cpp ${src}/node/sessions/moves/session_wire.cpp ${src}/node/wills/will_rows.cpp)
+  target_sources(fuzzed_jwt INTERFACE ${jwt_sources} ${CMAKE_SOURCE_DIR}/cmake/boost_json.cpp)
+  target_sources(fuzzed_wire INTERFACE ${wire_sources})
+elseif(MESHMQ_FUZZ_LINK_CHECK)
+  # The objects, because the library would bring the whole node along.
+  target_sources(fuzzed_config INTERFACE $<TARGET_OBJECTS:meshmq_config>)
+  target_link_libraries(fuzzed_config INTERFACE meshmq_url)
+  target_sources(fuzzed_jwt INTERFACE ${jwt_sources})
+  target_link_libraries(fuzzed_jwt INTERFACE meshmq_boost_json)
+  target_sources(fuzzed_wire INTERFACE ${wire_sources})
 else()
   target_link_libraries(fuzzed_config INTERFACE meshmq_config)
   target_link_libraries(fuzzed_jwt INTERFACE meshmq_access)
@@ -63,11 +75,7 @@ meshmq_fuzzer(hocon DEPS meshmq_hocon)
 meshmq_fuzzer(emqx5_export DEPS meshmq_broker meshmq_erldist meshmq_hocon meshmq_sasl ZLIB::ZLIB
               SOURCES ${src}/admin/data/emqx5_export.cpp ${src}/admin/data/emqx5_tables.cpp
                       ${src}/admin/data/mnesia_backup.cpp ${src}/admin/data/tar_archive.cpp
-                      ${src}/admin/context/accounts.cpp ${src}/node/access/api_accounts.cpp)
-# Of the last two files it needs only the names of roles. Their other functions would pull in the whole node,
-# and so would the type information for the vptr check.
-target_compile_options(fuzz_emqx5_export PRIVATE -ffunction-sections -fno-sanitize=vptr)
-target_link_options(fuzz_emqx5_export PRIVATE -Wl,--gc-sections)
+                      ${src}/admin/context/role_names.cpp ${src}/node/access/role_names.cpp)
 meshmq_fuzzer(config DEPS meshmq_front meshmq_hocon meshmq_rule meshmq_topic fuzzed_config)
 
 # Writes first inputs, in the encoders' own words: fuzz_seeds DIRECTORY

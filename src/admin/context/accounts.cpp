@@ -34,13 +34,6 @@ std::optional<node::Administrator> administrator_of(Context& context, const std:
   return context.control.access().accounts().administrator(username);
 }
 
-Result<node::Role> parse_role(std::string_view word) {
-  for (const node::Role role : {node::Role::viewer, node::Role::administrator, node::Role::publisher}) {
-    if (word == to_string(role)) return role;
-  }
-  return fail(Errc::invalid_argument, "role must be administrator or viewer, or publisher for an API key");
-}
-
 std::optional<node::Application> application_of(Context& context, const std::string& id) {
   if (auto known = context.control.access().accounts().application(id)) return known;
   if (id.empty() || id != context.defaults.application.id || !defaults_hold(context)) return std::nullopt;

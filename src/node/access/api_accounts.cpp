@@ -36,11 +36,6 @@ std::optional<Row> find_account(const Tables& tables, std::string_view name, con
 
 }  // namespace
 
-std::string_view to_string(Role role) {
-  if (role == Role::publisher) return "publisher";
-  return role == Role::administrator ? "administrator" : "viewer";
-}
-
 bool Application::accepts(std::string_view given) const {
   return hashed ? sasl::password_fits(secret, given) : sasl::same_secret(given, secret);
 }
