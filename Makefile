@@ -19,7 +19,7 @@ WITH_KUBERNETES = PATH="$(abspath $(KUBE_BIN)):$$PATH" MESHMQ_BIN=$(abspath $(BI
 
 .PHONY: help deps node-deps build package package-test run check test cluster sim chaos fuzz fuzzers bench format lint clean
 .PHONY: test-asan test-tsan test-release kubernetes-tools chart-test kubernetes-test manifest upgrade-test
-.PHONY: package-deps test-deps test-all distro-test coverage rolling-upgrade-test released-tests docs
+.PHONY: image-test package-deps test-deps test-all distro-test coverage rolling-upgrade-test released-tests docs
 
 help:
 	@echo "Build and run"
@@ -42,6 +42,7 @@ help:
 	@echo "  make chart-test       the Helm chart, rendered by Helm (needs micromamba, or KUBE_BIN=DIR)"
 	@echo "  make kubernetes-test  chart-test, then install, upgrade and scale on a real control plane (needs root)"
 	@echo "  make package-test     install package and archive in clean Debian systems (needs root)"
+	@echo "  make image-test       build the container image with buildah and run a cluster from it (needs root)"
 	@echo "  make sim              simulate SEEDS=N clusters with faults, or replay SEED=n"
 	@echo "  make chaos            five nodes under load while links and nodes fail; reports loss and recovery time"
 	@echo "  make fuzz             run every fuzzer for SECONDS=60 seconds"
@@ -73,6 +74,10 @@ package-test: deps
 	@built=$$(tools/package.sh) && \
 	  packaging/test/test_package.py $$(echo "$$built" | tail -1) $(if $(ROOT),--root $(ROOT)/newest)
 
+# Needs root and a mirror. ROOT=DIR keeps layers and the compiler cache there; IMAGE=NAME skips the build.
+image-test: deps
+	@packaging/test/test_image.py $(if $(ROOT),--root $(ROOT)) $(if $(IMAGE),--image $(IMAGE))
+
 upgrade-test:
 	@$(MAKE) --no-print-directory -j1 rolling-upgrade-test released-tests
 
@@ -94,6 +99,7 @@ kubernetes-tools:
 
 chart-test: deps build kubernetes-tools
 	@$(WITH_KUBERNETES) python3 tests/kubernetes/test_chart.py
+	@$(WITH_KUBERNETES) python3 tests/kubernetes/test_grace_period.py
 
 # Needs root.
 kubernetes-test: chart-test
@@ -133,10 +139,10 @@ test-tsan: deps
 	@cmake --build --preset tsan --target threaded_tests
 	@cd build/tsan && $(CTEST) -j$(SANITIZER_JOBS) -L threads
 
-# Linking the portable programs here shows when a change breaks `make package`.
+# Linking the portable programs and the fuzzers here shows when a change breaks `make package` or `make fuzz`.
 test-release: deps
 	@$(CONFIGURE)
-	@cmake --build --preset release --target meshmq_sim meshmq meshmq_ctl meshmq_bench meshmq_microbench portable
+	@cmake --build --preset release --target meshmq_sim meshmq meshmq_ctl meshmq_bench meshmq_microbench portable fuzzers
 	@cd build/release && $(CTEST) -j$(JOBS) -L "sim|budget"
 
 coverage: deps

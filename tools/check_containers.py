@@ -66,8 +66,9 @@ def compose_problems(meshmq):
         host = given["MESHMQ_NODE__NAME"].partition("@")[2]
         if host not in settings["networks"]["mesh"]["aliases"]:
             problems.append(f"{service}: {host} does not resolve: it is not a network alias")
-        if not (DOCKER / settings["build"]["context"] / settings["build"]["dockerfile"]).is_file():
-            problems.append(f"{service}: there is no {settings['build']['dockerfile']}")
+    builds = [settings["build"] for settings in compose["services"].values() if "build" in settings]
+    if len(builds) != 1 or not (DOCKER / builds[0]["context"] / builds[0]["dockerfile"]).is_file():
+        problems.append("exactly one service must build the image, from a Dockerfile that exists")
     if {",".join(sorted(names))} != seeds:
         problems.append(f"seeds {seeds} are not the nodes {names}")
     if volumes != set(compose["volumes"]) or len(volumes) != len(names):

@@ -4,9 +4,10 @@ name: CI
 on:
   push:
     branches: [main]
-    tags: ["v*"]
   pull_request:
   workflow_dispatch:
+  # For tags, the release workflow calls this one.
+  workflow_call:
 
 permissions:
   contents: read
@@ -75,3 +76,33 @@ jobs:
       - run: make deps
       - run: echo "MESHMQ_MONGOD=$(tools/install/install_mongodb.sh)" >>"$GITHUB_ENV"
       - run: make ${{ matrix.target }}
+
+  # The tests of `make image-test`, on the image that Docker builds. A release publishes exactly this image.
+  image:
+    strategy:
+      fail-fast: false
+      matrix:
+        arch: [amd64, arm64]
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    timeout-minutes: 90
+    env:
+      ARCH: ${{ matrix.arch }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq buildah debootstrap python3-yaml
+      - name: Build the image and export its symbols
+        run: |
+          docker build -f packaging/docker/Dockerfile -t "meshmq:$ARCH" .
+          docker build -f packaging/docker/Dockerfile --target symbols --output "$RUNNER_TEMP/symbols" .
+          mkdir assets
+          docker save --output "assets/image-$ARCH.tar" "meshmq:$ARCH"
+          tar -C "$RUNNER_TEMP" -cf "assets/meshmq-$(tools/package_version.sh)-image-symbols-$ARCH.tar" symbols
+      - run: docker run --rm "meshmq:$ARCH" check-config
+      - run: sudo packaging/test/test_image.py --root /var/tmp/image --image "docker-archive:assets/image-$ARCH.tar"
+      - if: github.ref_type == 'tag'
+        uses: actions/upload-artifact@v4
+        with:
+          name: image-${{ matrix.arch }}
+          path: assets

@@ -59,41 +59,13 @@ jobs:
           name: debian${{ matrix.debian }}-${{ matrix.arch }}
           path: assets
 
-  image:
+  # Nothing is published unless all of CI passes. It also builds and tests the image.
+  ci:
     needs: chart
-    strategy:
-      matrix:
-        arch: [amd64, arm64]
-    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
-    permissions:
-      contents: read
-      packages: write
-    env:
-      ARCH: ${{ matrix.arch }}
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-      - uses: docker/login-action@v3
-        with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ github.token }}
-      - run: |
-          image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$ARCH
-          docker build -f packaging/docker/Dockerfile -t "$image" .
-          docker build -f packaging/docker/Dockerfile --target symbols --output "$RUNNER_TEMP/symbols" .
-          docker run --rm "$image" check-config
-          docker push "$image"
-          mkdir assets
-          tar -C "$RUNNER_TEMP" -cf "assets/meshmq-${GITHUB_REF_NAME#v}-image-symbols-$ARCH.tar" symbols
-      - uses: actions/upload-artifact@v4
-        with:
-          name: image-${{ matrix.arch }}
-          path: assets
+    uses: ./.github/workflows/ci.yml
 
   publish:
-    needs: [packages, image]
+    needs: [packages, ci]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -112,6 +84,11 @@ jobs:
           GH_REPO: ${{ github.repository }}
         run: |
           image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}
+          for arch in amd64 arm64; do
+            docker load --input "image-$arch.tar"
+            docker tag "meshmq:$arch" "$image-$arch"
+            docker push "$image-$arch"
+          done
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
           sha256sum meshmq* >SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "MeshMQ ${GITHUB_REF_NAME#v}" \

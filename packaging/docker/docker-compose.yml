@@ -1,12 +1,12 @@
 # Three nodes that find each other: docker compose -f packaging/docker/docker-compose.yml up
 # MQTT on 1883 of this machine (the first node), 1884 and 1885; the management API on 127.0.0.1:18083.
+# The file sets no project name, because a new one would detach existing volumes. Choose one with `-p`.
 
 x-node: &node
-  build:
-    context: ../..
-    dockerfile: packaging/docker/Dockerfile
   image: meshmq
-  stop_grace_period: 60s
+  pull_policy: never
+  # Allow cluster.handover_wait plus 60 seconds.
+  stop_grace_period: ${MESHMQ_STOP_GRACE_PERIOD:-80s}
   restart: unless-stopped
   networks:
     - mesh
@@ -22,6 +22,10 @@ x-environment: &environment
 services:
   node1:
     <<: *node
+    # Only one service builds the image: concurrent builds of one tag can fail.
+    build:
+      context: ../..
+      dockerfile: packaging/docker/Dockerfile
     environment:
       <<: *environment
       MESHMQ_NODE__NAME: meshmq@node1.mesh
