@@ -138,10 +138,8 @@ bool attribute_languages_differ(const std::string& expression) {
   return std::ranges::any_of(samples, [&](const node::AuthQuestion& client) {
     const rule::Value variables = client_variables(client, {});
     const rule::Variables none;
-    Random one(1);
-    Random same(1);
-    return variform->evaluate(variables, {.random = &one, .variables = &none}).value_or("") !=
-           sql(variables, {.random = &same, .variables = &none}).value_or("");
+    return variform->evaluate(variables, {.variables = &none}).value_or("") !=
+           sql(variables, {.variables = &none}).value_or("");
   });
 }
 
