@@ -211,7 +211,7 @@ void Broker::tick(Now now) {
   parts_->pacing.tick(now);
   parts_->publishing.release_held(now);
   parts_->life.tick(now);
-  parts_->world.paced.tick(now);
+  if (parts_->world.paced.tick(now)) ++parts_->world.metrics.session_jobs_overdue;
   for (const ConnId hung : parts_->world.shared.stranded().tick(now))
     parts_->closing.fail_hung(hung, "no PUBACK within broker.shared_ack_timeout", now);
   parts_->transfer.tick(now);

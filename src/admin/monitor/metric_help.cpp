@@ -86,6 +86,7 @@ constexpr MetricHelp counter_texts[] = {
     {"rate_limit.conn_messages_in", "Times that a client was throttled by rate_limit.conn_messages_in"},
     {"session.created", "Sessions created"},
     {"session.discarded", "Sessions discarded, for example by a clean start"},
+    {"session.jobs.overdue", "Times that long work on sessions stopped waiting for the cluster and the disk"},
     {"session.resumed", "Sessions resumed by a reconnecting client"},
     {"session.takeovered", "Sessions taken over by another connection or node"},
     {"session.terminated", "Sessions that ended at disconnect or expired"},

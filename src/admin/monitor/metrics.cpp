@@ -117,6 +117,7 @@ constexpr Named table[] = {
     {"rate_limit.conn_messages_in", &M::rate_limit_conn_messages_in},
     {"session.created", &M::session_created},
     {"session.discarded", &M::session_discarded},
+    {"session.jobs.overdue", &M::session_jobs_overdue},
     {"session.resumed", &M::session_resumed},
     {"session.takeovered", &M::session_takeovered},
     {"session.terminated", &M::session_terminated},

@@ -39,10 +39,11 @@ void PacedJobs::run_slice(Now now) {
   if (!jobs_.empty() && !hurried_) unanswered_.insert(round_trip_());
 }
 
-void PacedJobs::tick(Now now) {
-  if (jobs_.empty()) return;
+bool PacedJobs::tick(Now now) {
+  if (jobs_.empty() || hurried_) return false;
   if (!busy_since_) busy_since_ = now.mono;
-  if (now.mono - *busy_since_ >= patience) hurry();
+  hurried_ = now.mono - *busy_since_ >= patience;
+  return hurried_;
 }
 
 }  // namespace meshmq::broker

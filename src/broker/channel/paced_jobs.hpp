@@ -45,7 +45,8 @@ class PacedJobs {
   void run_slice(Now now);
   /// True if the token was one of ours.
   bool answered(SubscribeToken token) { return !unanswered_.empty() && unanswered_.erase(token) != 0; }
-  void tick(Now now);
+  /// Returns true when the jobs have just exceeded `patience`.
+  bool tick(Now now);
 
  private:
   struct Job {

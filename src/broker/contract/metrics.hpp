@@ -103,6 +103,7 @@ struct Metrics {
   std::uint64_t session_resumed = 0;
   std::uint64_t session_takeovered = 0;
   std::uint64_t subscriptions_exclusive_lost = 0;  ///< another client had held them for longer
+  std::uint64_t session_jobs_overdue = 0;          ///< see PacedJobs::patience
   std::uint64_t session_discarded = 0;
   std::uint64_t session_terminated = 0;
   // Packets that were delayed or refused, by the zone key that limited them.

@@ -80,6 +80,7 @@ TEST_F(LargeSessions, AMoveGoesOnWithoutAClusterThatHangs) {
   h->advance(PacedJobs::patience);
   h->run();
   EXPECT_TRUE(imported);
+  EXPECT_EQ(h->metrics().session_jobs_overdue, 1U);
 }
 
 TEST_F(LargeSessions, ACorruptSnapshotLeavesNothingBehind) {
