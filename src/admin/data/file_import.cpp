@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <iterator>
@@ -150,9 +149,13 @@ bool begins_like_export(std::string_view beginning) {
   const std::string text = plain_text(beginning);
   if (const std::size_t first = text.find_first_of("{[\""); first == std::string::npos || text[first] != '{')
     return false;
-  return std::ranges::any_of(
-      std::array{"\"meshmq\"", "\"blacklist\"", "\"acl_mnesia\"", "\"acl_lists\"", "\"auth_mnesia\""},
-      [&](const char* sign) { return text.find(sign) != std::string::npos; });
+  const auto has = [&](const char* sign) {
+    return text.find(fmt::format("\"{}\"", sign)) != std::string::npos;
+  };
+  // Names such as "users" are too common to justify loading a file that needs no decoding.
+  const bool is_encoded = !beginning.starts_with(text.substr(0, 1)) || beginning.find('\0') < 2;
+  return has("meshmq") || has("blacklist") || has("acl_mnesia") ||
+         (is_encoded && (has("version") || std::ranges::any_of(import_sections, has)));
 }
 
 /// Finds out what a file is. JSON in UTF-8 is checked piece by piece; other known kinds are loaded whole.

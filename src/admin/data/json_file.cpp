@@ -166,6 +166,10 @@ void JsonOutliner::read_row() {
   if (!reader_.take(']')) {
     if (list_.rows++ > 0) reader_.expect(',');
     reader_.skip();
+    if (reader_.skipped_values() > row_values_max && is_export_member(key_))
+      reader_.refuse(Errc::limit_exceeded,
+                     fmt::format("the file is not an export: a row of \"{}\" has more than {} values", key_,
+                                 row_values_max));
     return;
   }
   next_ = Next::member;

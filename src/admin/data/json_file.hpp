@@ -28,6 +28,8 @@ class JsonFileReader {
   boost::json::value value();
   /// Checks the next value without building it. Returns about how much memory it would take.
   std::uint64_t skip();
+  /// The number of values within the one that skip() has checked.
+  std::size_t skipped_values() const { return syntax_.elements(); }
   /// Builds the value that lies between `begin` and offset(), which has been checked.
   boost::json::value value_since(std::uint64_t begin);
   void refuse(Errc code, std::string_view why);
@@ -72,6 +74,8 @@ class JsonOutliner {
  public:
   /// The memory for the members that are not lists: mainly the settings.
   static constexpr std::uint64_t held_bytes_max = 32 << 20;
+  /// A row is built whole. The longest ACL list has fewer values.
+  static constexpr std::size_t row_values_max = 1'000'000;
 
   /// If the member `nested` is an object, it gets an outline of its own.
   JsonOutliner(FileSource file, std::size_t bytes_max, std::optional<std::string> nested = {});

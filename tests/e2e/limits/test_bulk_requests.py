@@ -92,7 +92,7 @@ class WrongFiles(WithNode):
     def test_json_of_another_program(self):
         values = b"[" + b"0," * 1_500_000 + b"0]"
         self.assert_refused("data", "a.json", b'{"series": {"values": %s}}' % values, "Unsupported version")
-        self.assert_refused("data", "b.json", b'{"users": [%s]}' % values, "Unsupported version")
+        self.assert_refused("data", "b.json", b'{"version": "4.1", "rules": [%s]}' % values, "1000000 values")
         self.assert_refused("data", "c.json", b'{"settings": {"a": %s}}' % values, "not an export")
         self.assert_refused("user", "d.json", b"[%s]" % values, "too large to be a user")
 
@@ -101,6 +101,12 @@ class WrongFiles(WithNode):
         self.assert_refused("data", "lines.json", lines, "line 2: invalid JSON")
         self.assert_refused("data", "logs.tar.gz", gzip.compress(lines, 1), "not an EMQX 5 export")
         self.assert_refused("user", "lines.csv", lines, "user_id")
+
+    def test_a_large_export_with_a_byte_order_mark_is_no_wrong_file(self):
+        rule = {"type": "all", "topic": "t", "action": "pub", "access": "deny"}
+        path = self.scene.directory / "saved.json"
+        path.write_text(json.dumps({"version": "4.3", "notes": "x" * 17 * MB, "acl_mnesia": [rule]}), "utf-8-sig")
+        self.assertIn("acl_mnesia: 1", self.node.ctl("data", "import", path).out)
 
 
 class Uploads(SceneTest):
