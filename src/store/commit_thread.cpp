@@ -104,10 +104,22 @@ void CommitThread::commit(std::span<Submission> submissions) {
 Result<void> CommitThread::write() {
   const bool sync = options_.sync == SyncPolicy::every;
   Result<void> result = database_->write(batches_, sync ? Sync::yes : Sync::no);
-  // Retrying all batches is safe, because writes are idempotent.
-  if (!result && reserve_.release()) result = database_->write(batches_, sync ? Sync::yes : Sync::no);
+  // Retrying all batches is safe, because writes are idempotent. A lasting failure is retried by the caller.
+  if (!result && ((is_out_of_space(result.error()) && reserve_.release()) || !write_failed_)) {
+    log_retry(result.error());
+    result = database_->write(batches_, sync ? Sync::yes : Sync::no);
+  }
+  write_failed_ = !result;
   unsynced_ = unsynced_ || (result && !sync);
   return result;
+}
+
+void CommitThread::log_retry(const Error& error) {
+  const auto now = std::chrono::steady_clock::now();
+  if (now < next_retry_log_ && error.code == logged_error_) return;
+  next_retry_log_ = now + std::chrono::seconds(10);
+  logged_error_ = error.code;
+  log_.error("A disk write failed: {}. Reopening the store", error.message);
 }
 
 std::string CommitThread::shortage() {

@@ -64,6 +64,7 @@ class CommitThread {
   void serve(std::span<Submission> submissions);
   void commit(std::span<Submission> submissions);
   Result<void> write();
+  void log_retry(const Error& error);
   /// Describes a shortage of disk space for operators; empty if there is none.
   std::string shortage();
   void sync_now();
@@ -77,6 +78,9 @@ class CommitThread {
   std::vector<Submission> queue_;
   bool stopping_ = false;
   bool unsynced_ = false;  ///< of the thread
+  bool write_failed_ = false;
+  std::chrono::steady_clock::time_point next_retry_log_{};
+  Errc logged_error_ = Errc::io;
   bool sync_failed_ = false;
   std::vector<node::StoreBatch> batches_;  ///< scratch
   std::thread thread_;

@@ -6,7 +6,7 @@
 
 #include <filesystem>
 #include <fstream>
-#include <iterator>
+#include <sstream>
 #include <vector>
 
 #include "base/bytes.hpp"
@@ -19,8 +19,10 @@ namespace {
 constexpr const char* file_name = "/CONFIRMED";
 
 std::string content_of(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
+  // A stream iterator would throw on a read error.
+  std::ostringstream content;
+  content << std::ifstream(path, std::ios::binary).rdbuf();
+  return content.str();
 }
 
 /// RocksDB creates a manifest each time it opens a database, and names it in CURRENT.
@@ -52,6 +54,10 @@ std::uint64_t size_of(int fd) {
 
 }  // namespace
 
+std::string current_manifest(const std::string& path) {
+  return content_of(path + "/CURRENT");
+}
+
 Confirmed::~Confirmed() {
   close();
 }
@@ -69,7 +75,9 @@ std::optional<Confirmed::Found> Confirmed::read(const std::string& path) {
   const std::uint64_t manifest_bytes = r.u64();
   const Session session = session_of(path);
   if (!r.ok() || content != record(id, change, manifest_bytes) || id != session.id) return std::nullopt;
-  return Found{change, content_of(session.manifest).size() < manifest_bytes};
+  std::error_code error;
+  const std::uint64_t size = std::filesystem::file_size(session.manifest, error);
+  return Found{change, error ? error == std::errc::no_such_file_or_directory : size < manifest_bytes};
 }
 
 void Confirmed::repair_torn_current(const std::string& path) {

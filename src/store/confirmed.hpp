@@ -7,6 +7,9 @@
 
 namespace meshmq::store {
 
+/// The content of CURRENT; empty if it cannot be read.
+std::string current_manifest(const std::string& path);
+
 /// A small file next to the database, replaced after every fsynced write. A log that ends earlier has lost
 /// acknowledged data; one that is torn after that point has not. It is valid only for the database session
 /// that wrote it, because another version may have written since.

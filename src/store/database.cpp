@@ -16,6 +16,7 @@
 #include "base/bytes.hpp"
 #include "node/segments/segment_store.hpp"
 #include "node/tables/quarantine_notes.hpp"
+#include "store/checked_open.hpp"
 #include "store/rocks.hpp"
 
 namespace meshmq::store {
@@ -24,25 +25,13 @@ namespace {
 
 constexpr std::size_t write_bytes_max = 4 * 1024 * 1024;
 
-/// Without CURRENT, RocksDB would discard the other files and create an empty database.
-bool lacks_current_file(const std::string& path) {
+/// The write-ahead log duplicates what has been flushed, which a small disk cannot afford.
+std::uint64_t log_bytes_for_disk(const std::string& path) {
   std::error_code error;
-  if (std::filesystem::exists(path + "/CURRENT", error)) return false;
-  for (const auto& entry : std::filesystem::directory_iterator(path, error)) {
-    const std::string name = entry.path().filename().string();
-    // The first manifest is written before CURRENT, and describes no data yet.
-    if (name == "MANIFEST-000001") continue;
-    if (name.starts_with("MANIFEST") || name.ends_with(".sst") || name.ends_with(".log")) return true;
-  }
-  return false;
-}
-
-/// The store holds sessions and password hashes, and RocksDB creates world-readable files.
-void restrict_permissions(const std::string& path) {
-  std::error_code error;
-  std::filesystem::create_directories(path, error);
-  const bool directory = !error && std::filesystem::is_directory(path, error);
-  if (directory) std::filesystem::permissions(path, std::filesystem::perms(0750), error);
+  std::filesystem::path existing = std::filesystem::absolute(path, error);
+  while (existing.has_relative_path() && !std::filesystem::exists(existing, error))
+    existing = existing.parent_path();
+  return std::max<std::uint64_t>(std::filesystem::space(existing, error).capacity / 32, 8 * 1024 * 1024);
 }
 
 int newest_format(Contents contents) {
@@ -54,14 +43,6 @@ tl::unexpected<Error> too_new(const std::string& path, const std::string& what, 
               fmt::format("the store {} was written by a later version ({}; this version supports format "
                           "{}): run that version, or use another node.data_dir",
                           path, what, newest_format(contents)));
-}
-
-/// The write-ahead log may be torn in any way after the last confirmed change; the sequence number shows
-/// whether anything before it is missing. If that number is unknown, only a truncated last record is
-/// tolerated.
-rocksdb::WALRecoveryMode recovery_mode(bool confirmed_is_known) {
-  return confirmed_is_known ? rocksdb::WALRecoveryMode::kPointInTimeRecovery
-                            : rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
 }
 
 node::StorePage read_range(rocksdb::Iterator& it, const node::StoreQuery& query) {
@@ -155,43 +136,49 @@ std::vector<const node::StoreChange*> in_writing_order(const node::StoreBatch& b
 
 }  // namespace
 
-Database::Database(std::unique_ptr<Rocks> rocks)
-    : path_(rocks->path), rocks_(std::move(rocks)), reclaimer_(std::in_place, *rocks_) {}
+bool is_out_of_space(const Error& error) {
+  // RocksDB has no code for an exceeded quota.
+  const auto names = [&](int number) {
+    return error.message.find(std::generic_category().message(number)) != std::string::npos;
+  };
+  return names(ENOSPC) || names(EDQUOT);
+}
+
+Database::Database(std::string path, Contents contents, rocksdb::Env* env)
+    : path_(std::move(path)), contents_(contents), env_(env) {}
 Database::~Database() = default;
 
 Result<std::unique_ptr<Database>> Database::open(const std::string& path, const std::string& node,
-                                                 Contents contents) {
-  Confirmed::repair_torn_current(path);
-  if (lacks_current_file(path))
-    return fail(Errc::malformed, "the store " + path + " is damaged: CURRENT is missing");
-  rocksdb::DBOptions options = database_options();
-  std::vector<std::string> names;
-  if (rocksdb::DB::ListColumnFamilies(options, path, &names).ok()) {
-    const auto known = families();
-    for (const std::string& name : names) {
-      if (std::none_of(known.begin(), known.end(), [&](const auto& family) { return family.name == name; }))
-        return too_new(path, "it contains " + name, contents);
-    }
-  }
-  restrict_permissions(path);
-  const auto confirmed = Confirmed::read(path);
-  if (confirmed && confirmed->manifest_truncated)
-    return fail(Errc::malformed, "the store " + path + " is damaged: its MANIFEST is truncated");
-  options.wal_recovery_mode = recovery_mode(confirmed.has_value());
-  auto rocks = Rocks::open(path, options, Rocks::Compact::later);
-  if (!rocks) return tl::unexpected<Error>(std::move(rocks.error()));
-  const std::uint64_t found = (*rocks)->db->GetLatestSequenceNumber();
-  if (confirmed && found < confirmed->change) {
-    return fail(
-        Errc::malformed,
-        fmt::format("the store {} is damaged: {} committed changes are missing from its write-ahead log",
-                    path, confirmed->change - found));
-  }
-  std::unique_ptr<Database> result(new Database(std::move(*rocks)));
-  result->contents_ = contents;
-  if (auto checked = result->check(node); !checked) return tl::unexpected<Error>(std::move(checked.error()));
-  result->confirmed_.begin(path, result->rocks_->db->GetLatestSequenceNumber());
+                                                 Contents contents, rocksdb::Env* env) {
+  std::unique_ptr<Database> result(new Database(path, contents, env));
+  auto usable = result->open_files().and_then([&] { return result->check(node); });
+  if (!usable) return tl::unexpected<Error>(std::move(usable.error()));
   return result;
+}
+
+/// Also used instead of RocksDB's Resume(), which may keep the failed write-ahead log: the next write to it
+/// would abort the process.
+Result<void> Database::open_files() {
+  const std::uint64_t visible = rocks_ ? rocks_->db->GetLatestSequenceNumber() : 0;
+  reader_.wait();
+  reclaimer_.reset();
+  rocks_.reset();
+  rocksdb::DBOptions options = database_options();
+  if (env_ != nullptr) options.env = env_;
+  if (contents_ == Contents::journal)
+    options.max_total_wal_size = std::min(options.max_total_wal_size, log_bytes_for_disk(path_));
+  Opened opened = open_checked(path_, std::move(options), confirmed_, written_);
+  rocks_ = std::move(opened.rocks);
+  writable_ = std::move(opened.result);
+  // Loading the catalog anew after each failed attempt would starve the readers.
+  if (writable_ || !rocks_ || rocks_->db->GetLatestSequenceNumber() != visible) segments_.reset();
+  if (writable_) {
+    written_ = rocks_->db->GetLatestSequenceNumber();
+    reclaimer_.emplace(*rocks_);
+  } else if (writable_.error().code == Errc::unsupported) {
+    writable_ = too_new(path_, writable_.error().message, contents_);
+  }
+  return writable_;
 }
 
 Result<void> Database::check(const std::string& node) {
@@ -223,7 +210,7 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
     const std::string from = after.empty() ? std::string() : std::string(after) + '\0';
     return visit_pages(*this, {area, from, std::string(sizeof(std::uint64_t) + 1, '\xFF')}, visit);
   }
-  if (!rocks_) return fail(Errc::io, "disk writes are failing");
+  if (!rocks_) return writable_;
   rocksdb::ReadOptions options;
   options.fill_cache = false;
   options.readahead_size = 2 * 1024 * 1024;
@@ -251,6 +238,7 @@ Result<node::segments::SegmentStore*> Database::journal() const {
       node::segments::SegmentStore::load([this](const node::StoreQuery& query) { return read_raw(query); });
   if (!loaded) return tl::unexpected<Error>(std::move(loaded.error()));
   segments_ = std::move(*loaded);
+  if (reclaimer_) reclaimer_->note_live_bodies(segments_->body_bytes());
   return segments_.get();
 }
 
@@ -260,7 +248,7 @@ Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
 }
 
 Result<node::StorePage> Database::read_raw(const node::StoreQuery& query) const {
-  if (!rocks_) return fail(Errc::io, "disk writes are failing");
+  if (!rocks_) return tl::unexpected<Error>(writable_.error());
   return read_page(*rocks_, query, nullptr);
 }
 
@@ -278,30 +266,12 @@ void Database::read(node::StoreQuery query, PageDone done) const {
   });
 }
 
-/// Used instead of RocksDB's Resume(), which may keep the failed write-ahead log: the next write to it would
-/// abort the process.
-Result<void> Database::reopen() {
-  reader_.wait();
-  segments_.reset();
-  reclaimer_.reset();
-  rocks_.reset();
-  rocksdb::DBOptions options = database_options();
-  options.create_if_missing = false;
-  options.wal_recovery_mode = recovery_mode(true);
-  auto rocks = Rocks::open(path_, options);
-  if (!rocks) return tl::unexpected<Error>(std::move(rocks.error()));
-  rocks_ = std::move(*rocks);
-  reclaimer_.emplace(*rocks_);
-  confirmed_.begin(path_, rocks_->db->GetLatestSequenceNumber());
-  return {};
-}
-
 void Database::start_compactions() {
   if (rocks_) rocks_->start_compactions();
 }
 
 Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync sync) {
-  if (auto usable = write_failed_ ? reopen() : Result<void>(); !usable) return usable;
+  if (!writable_ && !open_files()) return writable_;
   if (contents_ == Contents::tables) return write_raw(batches, sync);
   const auto rows = journal();
   if (!rows) return tl::unexpected<Error>(rows.error());
@@ -310,12 +280,13 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
     if (auto written = write_raw({&packed, 1}, &batch == &batches.back() ? sync : Sync::no); !written)
       return written;
   }
+  reclaimer_->note_live_bodies(segments_->body_bytes());
   return {};
 }
 
 Result<void> Database::downgrade(std::uint64_t bytes_max) {
   if (contents_ == Contents::tables) return {};
-  if (write_failed_) return fail(Errc::io, "disk writes are failing");
+  if (!writable_) return writable_;
   const auto rows = journal();
   if (!rows) return tl::unexpected<Error>(rows.error());
   if ((*rows)->packed_bytes() > bytes_max) return {};
@@ -337,16 +308,17 @@ Result<void> Database::restore_headers() {
 
 Result<void> Database::write_raw(std::span<const node::StoreBatch> batches, Sync sync) {
   start_compactions();
-  reclaimer_->note(batches);
+  if (contents_ == Contents::tables) reclaimer_->note(batches);
   rocksdb::WriteBatch pending(std::min(encoded_bytes(batches), write_bytes_max));
   const auto flush = [&](bool last) {
     rocksdb::WriteOptions options;
     options.sync = last && sync == Sync::yes;
     rocksdb::Status status = rocks_->db->Write(options, &pending);
     pending.Clear();
-    write_failed_ = !status.ok();
-    if (write_failed_) segments_.reset();
-    return status;
+    if (status.ok()) return true;
+    writable_ = failure(status, path_);
+    segments_.reset();
+    return false;
   };
   for (const node::StoreBatch& batch : batches) {
     for (const node::StoreChange* change : in_writing_order(batch)) {
@@ -357,17 +329,17 @@ Result<void> Database::write_raw(std::span<const node::StoreBatch> batches, Sync
         pending.Delete(family, slice(change->key));
       }
       if (pending.GetDataSize() < write_bytes_max || must_be_atomic(*change)) continue;
-      if (const auto status = flush(false); !status.ok()) return failure(status, path_);
+      if (!flush(false)) return writable_;
     }
   }
-  const auto status = flush(true);
-  if (!status.ok()) return failure(status, path_);
+  if (!flush(true)) return writable_;
+  written_ = rocks_->db->GetLatestSequenceNumber();
   if (sync == Sync::yes) confirm();
   return {};
 }
 
 void Database::reclaim(Reclaimer::Clock::time_point now) {
-  if (reclaimer_ && !write_failed_) reclaimer_->step(now);
+  if (writable_) reclaimer_->step(now);
 }
 
 void Database::confirm() {
@@ -376,12 +348,19 @@ void Database::confirm() {
 
 Result<void> Database::sync() {
   // RocksDB aborts if the write-ahead log is synced after a failed write.
-  if (write_failed_) return fail(Errc::io, "disk writes are failing");
+  if (!writable_) return writable_;
   const rocksdb::Status status = rocks_->db->SyncWAL();
-  write_failed_ = !status.ok();
-  if (!status.ok()) return failure(status, path_);
+  if (!status.ok()) return writable_ = failure(status, path_);
   confirm();
   return {};
+}
+
+Result<std::unique_ptr<Database>> open_using_reserve(const std::string& path, const std::string& node,
+                                                     Contents contents, const std::string& reserve) {
+  auto opened = Database::open(path, node, contents);
+  std::error_code error;
+  if (opened || !is_out_of_space(opened.error()) || !std::filesystem::remove(reserve, error)) return opened;
+  return Database::open(path, node, contents);
 }
 
 }  // namespace meshmq::store

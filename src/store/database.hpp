@@ -15,6 +15,10 @@
 #include "store/read_thread.hpp"
 #include "store/reclaimer.hpp"
 
+namespace rocksdb {
+class Env;
+}
+
 namespace meshmq::node::segments {
 class SegmentStore;
 }
@@ -30,14 +34,19 @@ enum class Sync : std::uint8_t { no, yes };
 /// The rows of a journal pass through a node::segments::SegmentStore.
 enum class Contents : std::uint8_t { tables, journal };
 
+/// Whether the cause is a full disk or quota.
+bool is_out_of_space(const Error& error);
+
 /// RocksDB in a directory of its own, with one column family for each area. Owned by one thread at a time.
 /// Limits: 32 MB of memory for what is not in files yet, 8 MB of cache.
 class Database {
  public:
   /// Opens the database, or creates it. Errc::malformed: it is damaged (repair() salvages the rest);
   /// Errc::unsupported: a later version wrote it; Errc::io: a disk error. The error is worded for operators.
+  /// `env` replaces the file system, in tests.
   static Result<std::unique_ptr<Database>> open(const std::string& path, const std::string& node,
-                                                Contents contents = Contents::tables);
+                                                Contents contents = Contents::tables,
+                                                rocksdb::Env* env = nullptr);
 
   ~Database();
 
@@ -57,7 +66,7 @@ class Database {
   /// Compactions wait for this call or the first write: they would slow the reading at a start.
   void start_compactions();
   /// Writes the batches in order. After a failure, a prefix of them is written, and the next one perhaps in
-  /// part.
+  /// part. The next call then reopens the database. If that fails, it stays readable unless it is damaged.
   Result<void> write(std::span<const node::StoreBatch> batches, Sync sync);
   /// Fsyncs what was written without Sync::yes.
   Result<void> sync();
@@ -73,9 +82,9 @@ class Database {
   Result<void> restore_headers();
 
  private:
-  explicit Database(std::unique_ptr<Rocks> rocks);
+  Database(std::string path, Contents contents, rocksdb::Env* env);
   Result<void> check(const std::string& node);
-  Result<void> reopen();
+  Result<void> open_files();
   /// Loads the catalog of a journal if necessary.
   Result<node::segments::SegmentStore*> journal() const;
   Result<node::StorePage> read_raw(const node::StoreQuery& query) const;
@@ -83,15 +92,21 @@ class Database {
   void confirm();
 
   std::string path_;
-  std::unique_ptr<Rocks> rocks_;        ///< null while reopening fails
-  std::optional<Reclaimer> reclaimer_;  ///< of rocks_
-  Contents contents_ = Contents::tables;
+  Contents contents_;
+  rocksdb::Env* env_;
+  std::unique_ptr<Rocks> rocks_;                ///< read-only or null while reopening fails
+  mutable std::optional<Reclaimer> reclaimer_;  ///< of rocks_
   mutable std::unique_ptr<node::segments::SegmentStore>
       segments_;  ///< null until needed, and after a failed write
   std::string owner_;
   Confirmed confirmed_;
-  bool write_failed_ = false;  ///< the database must be reopened before the next write
+  std::uint64_t written_ = 0;  ///< the sequence number of the last successful write
+  Result<void> writable_;      ///< after an error, the database must be reopened before the next write
   mutable ReadThread reader_;  ///< it uses rocks_, so it ends first
 };
+
+/// Opening needs space too: if the disk is full, the file of a DiskReserve is deleted.
+Result<std::unique_ptr<Database>> open_using_reserve(const std::string& path, const std::string& node,
+                                                     Contents contents, const std::string& reserve);
 
 }  // namespace meshmq::store

@@ -1,17 +1,18 @@
 #include "store/reclaimer.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <system_error>
 #include <utility>
 
 #include "os/thread.hpp"
+#include "store/journal_compaction.hpp"
 #include "store/rocks.hpp"
 
 namespace meshmq::store {
 
 Reclaimer::~Reclaimer() {
   if (!compaction_.valid()) return;
+  stopping_ = true;
   rocks_.db->DisableManualCompaction();
   compaction_.wait();
 }
@@ -41,9 +42,7 @@ void Reclaimer::note(std::span<const node::StoreBatch> batches) {
 /// Running out of space in the background would fail the next write.
 bool Reclaimer::has_room_for(std::uint64_t bytes) const {
   constexpr std::uint64_t margin = 32 * 1024 * 1024;
-  std::error_code error;
-  const std::uint64_t available = std::filesystem::space(rocks_.path, error).available;
-  return !error && available >= bytes + margin;
+  return rocks_.free_bytes() >= bytes + margin;
 }
 
 void Reclaimer::flush_if_due(Clock::time_point now) {
@@ -63,19 +62,35 @@ void Reclaimer::step(Clock::time_point now) {
   not_before_ = now + std::chrono::seconds(1);
   if (compaction_.valid() && compaction_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
     return;
+  live_bodies_ ? step_journal(now) : step_tables(now);
+}
+
+bool Reclaimer::start(std::function<void()> work) {
+  try {
+    compaction_ = std::async(std::launch::async, [run = std::move(work)] {
+      os::name_this_thread("compaction");
+      run();
+    });
+  } catch (const std::system_error&) {
+    return false;  // no thread is available
+  }
+  return true;
+}
+
+void Reclaimer::step_journal(Clock::time_point now) {
+  if (!start([this, live = *live_bodies_] { compact_journal(rocks_, live, stopping_); })) return;
+  live_bodies_.reset();
+  // Publishers may be waiting for this space.
+  not_before_ = now + interval / 2;
+}
+
+void Reclaimer::step_tables(Clock::time_point now) {
   std::uint64_t size = 0;
   if (!rocks_.db->GetAggregatedIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &size)) return;
   if (deleted_bytes_ < size / 2) return;
   // The live rows are on disk twice for a moment.
   if (!has_room_for(size - std::min(size, deleted_bytes_))) return;
-  try {
-    compaction_ = std::async(std::launch::async, [this] {
-      os::name_this_thread("compaction");
-      compact();
-    });
-  } catch (const std::system_error&) {
-    return;  // no thread is available
-  }
+  if (!start([this] { compact(); })) return;
   deleted_bytes_ = 0;
   not_before_ = now + interval;
 }

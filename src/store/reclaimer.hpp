@@ -1,9 +1,12 @@
 #pragma once
 // Returns the disk space of deleted rows while the database is open.
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <future>
+#include <optional>
 #include <span>
 
 #include "base/random.hpp"
@@ -14,9 +17,9 @@ namespace meshmq::store {
 struct Rocks;
 
 /// RocksDB compacts in response to writes, so a queue that was drained stays on disk as long as little is
-/// written. This class estimates the deleted bytes from a sample of the deletions, and compacts the database
-/// in the background once they are half of its size. Rewriting the other half then costs no more than
-/// writing the deleted rows did. Must be destroyed before its database. Thread rule: one owner.
+/// written. This class compacts in the background once half of a database is dead. Rewriting the other half
+/// then costs no more than writing the deleted rows did. A journal knows its live bytes; for tables, the
+/// deleted bytes are estimated from a sample. Must be destroyed before its database. Thread rule: one owner.
 class Reclaimer {
  public:
   using Clock = std::chrono::steady_clock;
@@ -30,22 +33,29 @@ class Reclaimer {
   Reclaimer(const Reclaimer&) = delete;
   Reclaimer& operator=(const Reclaimer&) = delete;
 
-  /// Samples the deletions. Call it before the batches are written.
+  /// For tables: samples the deletions. Call it before the batches are written.
   void note(std::span<const node::StoreBatch> batches);
+  /// For a journal: call it after loading, and after each write.
+  void note_live_bodies(std::uint64_t bytes) { live_bodies_ = bytes; }
   /// step() may start a compaction even if nothing more is written.
-  bool pending() const { return deleted_bytes_ >= deleted_bytes_min; }
+  bool pending() const { return live_bodies_ || deleted_bytes_ >= deleted_bytes_min; }
   void step(Clock::time_point now);
 
  private:
   void flush_if_due(Clock::time_point now);
   bool has_room_for(std::uint64_t bytes) const;
+  bool start(std::function<void()> work);
+  void step_journal(Clock::time_point now);
+  void step_tables(Clock::time_point now);
   void compact();
 
   Rocks& rocks_;
   Random random_{1};
   std::uint64_t unsampled_ = 0;  ///< deletions since the last sample
   std::uint64_t deleted_bytes_ = 0;
-  Clock::time_point not_before_{};
+  std::optional<std::uint64_t> live_bodies_;  ///< until they are compared with the files
+  std::atomic<bool> stopping_ = false;
+  Clock::time_point not_before_ = Clock::now() + std::chrono::seconds(1);
   Clock::time_point flushed_at_ = Clock::now();
   std::future<void> compaction_;
 };

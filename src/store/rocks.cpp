@@ -8,6 +8,8 @@
 #include <rocksdb/table.h>
 
 #include <cstdarg>
+#include <filesystem>
+
 #include "os/thread.hpp"
 
 namespace meshmq::store {
@@ -23,7 +25,7 @@ class NullLogger final : public rocksdb::Logger {
   void Logv(const char*, va_list) override {}
 };
 
-/// Disables RocksDB's automatic recovery: Database::reopen() handles failures.
+/// Disables RocksDB's automatic recovery: Database::open_files() handles failures.
 class NoRecovery final : public rocksdb::EventListener {
  public:
   void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason, rocksdb::Status, bool* automatic) override {
@@ -47,6 +49,14 @@ rocksdb::ColumnFamilyOptions family_options() {
   table.cache_index_and_filter_blocks = true;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return options;
+}
+
+/// For the bodies of segments. A flush deletes the oldest and adds the newest, so its file overlaps all
+/// others. A small first level splits it, and then no compaction needs disk space for a copy of the backlog.
+void keep_compactions_small(rocksdb::ColumnFamilyOptions& options) {
+  options.target_file_size_base = options.write_buffer_size;
+  options.max_bytes_for_level_base = 2 * options.write_buffer_size;
+  options.max_compaction_bytes = 4 * options.write_buffer_size;
 }
 
 }  // namespace
@@ -77,6 +87,7 @@ std::vector<rocksdb::ColumnFamilyDescriptor> families() {
   for (const std::string& name :
        {rocksdb::kDefaultColumnFamilyName, std::string("rows"), std::string("sessions")})
     result.emplace_back(name, family_options());
+  keep_compactions_small(result.front().options);
   return result;
 }
 
@@ -91,17 +102,20 @@ tl::unexpected<Error> failure(const rocksdb::Status& status, const std::string& 
 }
 
 Result<std::unique_ptr<Rocks>> Rocks::open(const std::string& path, const rocksdb::DBOptions& options,
-                                           Compact compact) {
+                                           Mode mode) {
   auto rocks = std::make_unique<Rocks>();
   rocks->path = path;
   rocks->compactions.reset(rocksdb::NewConcurrentTaskLimiter("compactions", 0));
-  if (compact == Compact::at_once) rocks->start_compactions();
+  if (mode == Mode::normal) rocks->start_compactions();
   auto wanted = store::families();
   for (auto& family : wanted) family.options.compaction_thread_limiter = rocks->compactions;
   rocksdb::DB* opened = nullptr;
   rocksdb::Status status;
-  const auto started = os::start_library_threads(
-      "rocksdb", [&] { status = rocksdb::DB::Open(options, path, wanted, &rocks->families, &opened); });
+  const auto started = os::start_library_threads("rocksdb", [&] {
+    status = mode == Mode::read_only
+                 ? rocksdb::DB::OpenForReadOnly(options, path, wanted, &rocks->families, &opened)
+                 : rocksdb::DB::Open(options, path, wanted, &rocks->families, &opened);
+  });
   // RocksDB is not exception-safe, and has left the database half open.
   if (!started) os::exit_for_lack_of_threads(started.error());
   rocks->db.reset(opened);
@@ -112,6 +126,12 @@ Result<std::unique_ptr<Rocks>> Rocks::open(const std::string& path, const rocksd
 Rocks::~Rocks() {
   for (rocksdb::ColumnFamilyHandle* family : families) db->DestroyColumnFamilyHandle(family);
   if (db) db->Close();
+}
+
+std::uint64_t Rocks::free_bytes() const {
+  std::error_code error;
+  const std::uint64_t available = std::filesystem::space(path, error).available;
+  return error ? 0 : available;
 }
 
 rocksdb::ColumnFamilyHandle* Rocks::of(node::StoreArea area) const {

@@ -47,13 +47,15 @@ struct Rocks {
   std::unique_ptr<rocksdb::DB> db;
   std::vector<rocksdb::ColumnFamilyHandle*> families;
 
-  /// `later`: no compaction begins before start_compactions().
-  enum class Compact : bool { at_once, later };
+  /// `compact_later`: no compaction begins before start_compactions(). `read_only` changes no file.
+  enum class Mode : std::uint8_t { normal, compact_later, read_only };
   static Result<std::unique_ptr<Rocks>> open(const std::string& path, const rocksdb::DBOptions& options,
-                                             Compact compact = Compact::at_once);
+                                             Mode mode = Mode::normal);
   ~Rocks();
 
   void start_compactions() const { compactions->ResetMaxOutstandingTask(); }
+  /// Of the file system; 0 if unknown.
+  std::uint64_t free_bytes() const;
   rocksdb::ColumnFamilyHandle* of(node::StoreArea area) const;
 };
 

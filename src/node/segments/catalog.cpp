@@ -77,6 +77,7 @@ Handle Catalog::add(SegmentId id, const Header& header, std::uint64_t live) {
   free_.empty() ? (void)segments_.emplace_back() : free_.pop_back();
   Segment& segment = segments_[handle];
   segment = {.id = id, .bytes = static_cast<std::uint32_t>(header.bytes), .area = header.series.area};
+  bytes_ += segment.bytes;
   SeriesRows& rows = series_[header.series];
   for (std::size_t slot = 0; slot < header.rows.size(); ++slot) {
     const auto [row, weight] = header.rows[slot];
@@ -147,6 +148,7 @@ void Catalog::settle(StoreBatch& changes) {
 
 void Catalog::erase(Handle handle, StoreBatch& changes) {
   const Segment segment = std::exchange(segments_[handle], {});
+  bytes_ -= segment.bytes;
   free_.push_back(handle);
   sparse_.erase(segment.id);
   changes.push_back({StoreArea::journal, header_key(segment.area, segment.id)});

@@ -43,6 +43,8 @@ class Catalog {
   /// By handle.
   const std::deque<Segment>& segments() const { return segments_; }
   bool has_segments() const { return free_.size() + 1 < segments_.size(); }
+  /// The size of all segments, including their dead rows.
+  std::uint64_t bytes() const { return bytes_; }
   bool is_full() const { return free_.empty() && segments_.size() > handle_max; }
   /// Segments of which less than a third is live.
   const std::map<SegmentId, Handle>& sparse() const { return sparse_; }
@@ -82,6 +84,7 @@ class Catalog {
   std::unordered_map<SegmentId, Loan> loans_;
   std::unordered_map<Handle, std::vector<SegmentId>> lenders_;
   SegmentId last_id_ = 0;
+  std::uint64_t bytes_ = 0;
 };
 
 }  // namespace meshmq::node::segments

@@ -22,6 +22,8 @@ class SegmentStore {
   /// The first half of read() for a query with keys; read_located() is the second.
   std::vector<Location> locate(const StoreQuery& query) { return reader_.locate(query); }
 
+  /// The size of the bodies that are still needed, roughly.
+  std::uint64_t body_bytes() const { return catalog_.bytes(); }
   /// The size of the live rows in segments, roughly.
   std::uint64_t packed_bytes() const;
   /// One step back to a key for each row, which earlier versions read. Empty: that is complete.

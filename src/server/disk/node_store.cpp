@@ -60,7 +60,8 @@ Result<void> NodeStore::open(bool known) {
   }
   store::keep_files(path_);
   const bool missing = known && is_missing(path_ + "/CURRENT");
-  auto opened = store::Database::open(path_, node_);
+  auto opened = store::open_using_reserve(path_, node_, store::Contents::tables,
+                                          std::filesystem::path(path_).replace_filename("reserve"));
   if (!opened && opened.error().code == Errc::malformed) return repair(opened.error().message);
   if (opened && may_have(**opened)) {
     database_ = std::move(*opened);

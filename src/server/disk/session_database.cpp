@@ -23,7 +23,7 @@ Result<void> SessionDatabase::set_aside() {
 }
 
 Result<void> SessionDatabase::read(node::Control& control, std::string& last) {
-  auto opened = store::Database::open(path_, node_, store::Contents::journal);
+  auto opened = store::open_using_reserve(path_, node_, store::Contents::journal, reserve_);
   if (!opened) return tl::unexpected<Error>(std::move(opened.error()));
   database_ = std::move(*opened);
   // Copies are not read again until they wake, and then their home cannot give another.
@@ -56,11 +56,8 @@ Result<void> SessionDatabase::load(node::Control& control, const NoteDamage& not
 }
 
 Result<void> SessionDatabase::downgrade() const {
-  // Opening a damaged store can drop the end of its log, which the next start would otherwise salvage.
-  store::keep_files(path_);
   const auto opened = store::Database::open(path_, node_, store::Contents::journal);
   if (!opened) return tl::unexpected<Error>(opened.error());
-  store::forget_kept_files(path_);
   return (*opened)->downgrade();
 }
 
