@@ -61,11 +61,17 @@ void CommitThread::run() {
   database_->start_compactions();
   std::vector<Submission> submissions;
   auto synced_at = std::chrono::steady_clock::now();
+  auto resumed_at = synced_at;
   while (take(submissions)) {
     serve(submissions);
     submissions.clear();
     const auto now = std::chrono::steady_clock::now();
     database_->reclaim(now);
+    if (now - resumed_at >= std::chrono::seconds(2) && database_->compaction_lacks_space()) {
+      if (reserve_.release()) log_.warning("Released {} to compact on a full disk", options_.reserve);
+      database_->resume_compactions();
+      resumed_at = std::chrono::steady_clock::now();
+    }
     if (!unsynced_ || options_.sync != SyncPolicy::interval || now - synced_at < options_.sync_interval)
       continue;
     sync_now();
@@ -105,7 +111,7 @@ Result<void> CommitThread::write() {
   const bool sync = options_.sync == SyncPolicy::every;
   Result<void> result = database_->write(batches_, sync ? Sync::yes : Sync::no);
   // Retrying all batches is safe, because writes are idempotent. A lasting failure is retried by the caller.
-  if (!result && ((is_out_of_space(result.error()) && reserve_.release()) || !write_failed_)) {
+  if (!result && (is_out_of_space(result.error()) ? reserve_.release() : !write_failed_)) {
     log_retry(result.error());
     result = database_->write(batches_, sync ? Sync::yes : Sync::no);
   }

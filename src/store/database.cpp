@@ -17,6 +17,7 @@
 #include "node/segments/segment_store.hpp"
 #include "node/tables/quarantine_notes.hpp"
 #include "store/checked_open.hpp"
+#include "store/disk_reserve.hpp"
 #include "store/rocks.hpp"
 
 namespace meshmq::store {
@@ -340,6 +341,17 @@ Result<void> Database::write_raw(std::span<const node::StoreBatch> batches, Sync
 
 void Database::reclaim(Reclaimer::Clock::time_point now) {
   if (writable_) reclaimer_->step(now);
+}
+
+bool Database::compaction_lacks_space() const {
+  if (contents_ == Contents::tables || !writable_) return false;
+  std::uint64_t errors = 0;
+  rocks_->db->GetIntProperty(rocksdb::DB::Properties::kBackgroundErrors, &errors);
+  return errors != 0 && rocks_->free_bytes() < DiskReserve::bytes_max;
+}
+
+void Database::resume_compactions() {
+  if (open_files() && journal()) start_compactions();
 }
 
 void Database::confirm() {

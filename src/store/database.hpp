@@ -74,6 +74,10 @@ class Database {
   /// second while wants_reclaim().
   void reclaim(Reclaimer::Clock::time_point now);
   bool wants_reclaim() const { return reclaimer_ && reclaimer_->pending(); }
+  /// Whether a journal's background work has failed on a nearly full disk. No write may come to reveal that.
+  bool compaction_lacks_space() const;
+  /// Reopens the database. If that fails, the next write tries again and reports the error.
+  void resume_compactions();
 
   /// Converts a journal to the format of version 0.2, unless that means rewriting more than `bytes_max`. It
   /// can be interrupted at any time.

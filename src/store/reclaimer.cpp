@@ -62,7 +62,8 @@ void Reclaimer::step(Clock::time_point now) {
   not_before_ = now + std::chrono::seconds(1);
   if (compaction_.valid() && compaction_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
     return;
-  live_bodies_ ? step_journal(now) : step_tables(now);
+  compaction_ = {};
+  if (pending()) live_bodies_ ? step_journal(now) : step_tables(now);
 }
 
 bool Reclaimer::start(std::function<void()> work) {

@@ -37,8 +37,8 @@ class Reclaimer {
   void note(std::span<const node::StoreBatch> batches);
   /// For a journal: call it after loading, and after each write.
   void note_live_bodies(std::uint64_t bytes) { live_bodies_ = bytes; }
-  /// step() may start a compaction even if nothing more is written.
-  bool pending() const { return live_bodies_ || deleted_bytes_ >= deleted_bytes_min; }
+  /// A compaction is running, or step() may start one even if nothing more is written.
+  bool pending() const { return compaction_.valid() || live_bodies_ || deleted_bytes_ >= deleted_bytes_min; }
   void step(Clock::time_point now);
 
  private:
