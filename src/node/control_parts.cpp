@@ -79,6 +79,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   copies.on_movable = std::bind_front(&SessionSpread::after_failover, &evacuation.spread());
   leave.awaits_promotion = [this] { return copies.promote_held_replicas(); };
   clean_stop.hand_over_hints = [this] { return succession.hand_over(); };
+  store_limit.replica_nodes = [this] { return copies.streams().chosen(); };
   succession.is_needed = [this] { return copies.any_durable(); };
   succession.has_room = [this](const std::string& node) { return copies.has_room(node); };
   events.write_rows(now);

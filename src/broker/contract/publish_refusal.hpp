@@ -40,13 +40,15 @@ constexpr std::string_view to_string(PublishRefusal why) {
       return "the session store cannot be written (alarm session_store_full, zone.*.session_store), or there "
              "are too few replicas (cluster.session_copies_min)";
     case PublishRefusal::session_store_max:
-      return "a subscriber's queue has reached the disk limit (node.session_store_max)";
+      return "a subscriber's queue has reached the disk limit (node.session_store_max), or node.data_dir is "
+             "short of space";
     case PublishRefusal::paused:
       return "this node is paused because it lacks a majority (cluster.partition_handling)";
     case PublishRefusal::hints_full:
       return "the messages stored for an unreachable node have reached cluster.forward_keep_bytes";
     case PublishRefusal::sink_backlog:
-      return "the backlog of a rule's sink has reached its max_backlog_bytes, or node.session_store_max";
+      return "the backlog of a rule's sink has reached its max_backlog_bytes, or node.session_store_max, or "
+             "node.data_dir is short of space";
     case PublishRefusal::queue_full:
       return "a queue has reached its limits.max_shard_message_count or limits.max_shard_message_bytes";
     case PublishRefusal::invalid_delay:

@@ -50,6 +50,13 @@ std::string row_key(RowKind kind, RowNumber number, std::string_view suffix) {
 
 // ---------------------------------------------------------------- sessions
 
+void LongQueues::name(std::size_t bytes, std::string client_id) {
+  constexpr std::size_t named_max = 5;
+  named.emplace_back(bytes, std::move(client_id));
+  std::ranges::sort(named, std::greater());
+  if (named.size() > named_max) named.pop_back();
+}
+
 std::string head_value(const Session& session) {
   std::string value = new_row_value();
   ByteWriter w(value);

@@ -89,6 +89,11 @@ struct QueuePage {
 struct LongQueues {
   std::vector<std::string> filters;  ///< that feed them
   std::size_t longest_bytes = 0;     ///< of any queue
+  std::size_t count = 0;
+  /// The bytes and client ids of the longest few, longest first.
+  std::vector<std::pair<std::size_t, std::string>> named{};
+
+  void name(std::size_t bytes, std::string client_id);
 };
 
 std::string head_value(const Session& session);

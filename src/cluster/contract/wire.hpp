@@ -38,6 +38,8 @@ inline constexpr std::uint64_t feature_copies = 4;
 inline constexpr std::uint64_t feature_attributes = 8;
 /// Long queues are copied page by page before their sessions move.
 inline constexpr std::uint64_t feature_backlog = 32;
+/// The frame FreeSpace.
+inline constexpr std::uint64_t feature_free_space = 1U << 14;
 /// Replicas catch up from their position, and a node that promotes one answers requests for its sessions.
 inline constexpr std::uint64_t feature_resume = 65536;
 /// Nodes exchange their profiles: settings that should agree, and the seed of client keys.
@@ -54,10 +56,10 @@ inline constexpr std::uint64_t feature_identity = 1048576;
 inline constexpr std::uint64_t feature_handover = 4096;
 /// Wills and delayed messages may carry the attributes of their client.
 inline constexpr std::uint64_t feature_client_attributes = 1U << 23;
-inline constexpr std::uint64_t features = feature_client_attributes | feature_handover | feature_acl_lists |
-                                          feature_rules | feature_profile | feature_backlog |
-                                          feature_attributes | feature_heard | feature_kept | feature_copies |
-                                          feature_resume | feature_queues | feature_identity;
+inline constexpr std::uint64_t features =
+    feature_client_attributes | feature_handover | feature_acl_lists | feature_rules | feature_profile |
+    feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies | feature_resume |
+    feature_queues | feature_identity | feature_free_space;
 
 /// The first frame from each side.
 struct Hello {

@@ -62,6 +62,7 @@ enum class PeerFrame : std::uint8_t {
   replica_verified = 113,
   replica_sums = 114,
   replica_unequal = 115,
+  free_space = 116,
   profile = 120,
   backlog_sizes = 124,
 };
@@ -137,6 +138,7 @@ inline constexpr auto peer_frames = std::to_array<FrameRow>({
     {PeerFrame::replica_verified, FrameOwner::replicas},
     {PeerFrame::replica_sums, FrameOwner::replicas},
     {PeerFrame::replica_unequal, FrameOwner::replicas},
+    {PeerFrame::free_space, FrameOwner::store_limit},
     {PeerFrame::profile, FrameOwner::profiles},
     {PeerFrame::backlog_sizes, FrameOwner::sinks},
 });

@@ -28,19 +28,25 @@ class DiskWatch final : public ControlPart {
 
   void stored(const StoreOutcome& outcome, Now now) {
     trouble_ = outcome.result ? std::string() : outcome.result.error().message;
-    shortage_ = outcome.shortage;
+    if (outcome.result) shortage_ = outcome.shortage;
     free_bytes_ = outcome.free_bytes;
     progress_ = now.mono;
   }
   void tick(Now now) override {
-    if (!std::exchange(begun_, true) || (store_.idle() && shortage_.empty())) progress_ = now.mono;
+    if (!std::exchange(begun_, true) || (store_.idle() && shortage_.empty() && !probing_))
+      progress_ = now.mono;
     // Only a write can show that there is space again.
     if (store_.idle() && progress_ + probe_pause <= now.mono) store_.erase(about_store, "nothing");
     if (progress_ + hang_wait <= now.mono) too_late();
-    alarms_.set(alarm_, complaint().empty() ? warning_ : complaint(), now);
+    update_alarm(now);
   }
   /// Sets a reason for the alarm that is not a disk failure; empty for none.
-  void set_warning(std::string text) { warning_ = std::move(text); }
+  void set_warning(std::string text, Now now) {
+    warning_ = std::move(text);
+    update_alarm(now);
+  }
+  /// Keeps free_bytes() current while nothing is written.
+  void set_probing(bool on) { probing_ = on; }
   /// A wait for the disk has timed out.
   void too_late() {
     if (trouble_.empty()) trouble_ = "a disk write is stalled";
@@ -52,8 +58,14 @@ class DiskWatch final : public ControlPart {
   const std::string& complaint() const { return trouble_.empty() ? shortage_ : trouble_; }
   /// As of the last write.
   std::uint64_t free_bytes() const { return free_bytes_; }
+  /// As of the last successful write.
+  bool has_reserve() const { return shortage_.empty(); }
 
  private:
+  void update_alarm(Now now) {
+    alarms_.set(alarm_, complaint() + (complaint().empty() || warning_.empty() ? "" : "; ") + warning_, now);
+  }
+
   StoreWriter& store_;
   Alarms& alarms_;
   const char* alarm_;
@@ -61,6 +73,7 @@ class DiskWatch final : public ControlPart {
   std::string shortage_;
   std::string warning_;
   std::uint64_t free_bytes_ = UINT64_MAX;
+  bool probing_ = false;
   bool begun_ = false;  ///< a write may be in progress at the first tick
   TimePoint progress_{};
 };

@@ -10,10 +10,19 @@ namespace meshmq::broker {
 
 namespace {
 
+/// A queue without limits never counts as behind, but a slow client can fill the disk with it.
+bool has_stored_backlog(const Session& session) {
+  constexpr std::size_t burst_bytes = 1024 * 1024;
+  if (!session.journal || !session.has_waiting()) return false;
+  return !session.online || session.queue->is_behind() || session.queue->bytes() > burst_bytes;
+}
+
 void add_long_queue(LongQueues& found, const Session& session, std::size_t bytes_min) {
-  if (!session.journal || !session.has_waiting() || (session.online && !session.queue->is_behind())) return;
+  if (!has_stored_backlog(session)) return;
   found.longest_bytes = std::max(found.longest_bytes, session.queue->bytes());
   if (session.queue->bytes() < bytes_min) return;
+  ++found.count;
+  found.name(session.queue->bytes(), session.client_id.str());
   for (const SubscriptionRef& ref : session.subscriptions)
     found.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
   if (!session.shared) return;

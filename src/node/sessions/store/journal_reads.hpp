@@ -32,8 +32,7 @@ class JournalReads {
     if (m.page) return first.done(*m.page, now);
     const Error& error = m.page.error();
     if (error.code == Errc::malformed) {
-      found_damage_ = true;
-      alarms_.set("session_store_damaged", error.message + "; restart this node to repair it", now);
+      report_damage(error, now);
       if (first.damaged) return first.damaged(now);
     }
     if (!was_failing) log_.critical("Cannot read sessions from disk: {}. Retrying", error.message);
@@ -44,6 +43,10 @@ class JournalReads {
     not_before_ = now.mono + std::chrono::seconds(1);
     for (Read& again : std::exchange(failed_, {}))
       read(std::move(again.query), std::move(again.done), std::move(again.damaged));
+  }
+  void report_damage(const Error& error, Now now) {
+    found_damage_ = true;
+    alarms_.set("session_store_damaged", error.message + "; restart this node to repair it", now);
   }
   bool found_damage() const { return found_damage_; }
 

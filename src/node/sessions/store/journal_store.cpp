@@ -219,6 +219,8 @@ void JournalStore::handle(PageTurn& m, Now) {
 }
 
 void JournalStore::handle(JournalStored& m, Now now) {
+  if (const Result<void>& result = m.outcome.result; !result && result.error().code == Errc::malformed)
+    reads_.report_damage(result.error(), now);
   disk_.stored(m.outcome, now);
   writer_.stored(std::move(m.outcome), now);
   if (!writer_.failing()) replication_->written(now);

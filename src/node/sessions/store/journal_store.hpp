@@ -78,10 +78,9 @@ class JournalStore final : public ControlPart, private StorePort {
   std::uint64_t spared_messages() const { return spared_; }
   const Histogram& commit_latency() const { return commit_latency_; }
   JournalReads& reads() { return reads_; }
-  /// An additional reason for the alarm session_store_full; empty: none.
-  void set_warning(std::string text) { disk_.set_warning(std::move(text)); }
   StoreWriter& writer() { return writer_; }
   const StoreWriter& writer() const { return writer_; }
+  DiskWatch& disk() { return disk_; }
   const DiskWatch& disk() const { return disk_; }
 
  private:

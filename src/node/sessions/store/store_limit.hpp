@@ -1,11 +1,13 @@
 #pragma once
-// [node.session_store_max] The bound of all durable queues of a node.
+// Bounds all durable queues of a node by node.session_store_max and by free disk space.
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
 
 #include "node/sessions/store/journal_store.hpp"
+#include "node/sessions/store/space_reports.hpp"
 #include "node/sessions/store/surplus_limit.hpp"
 
 namespace meshmq::node {
@@ -17,6 +19,9 @@ class StoreLimit final : public ControlPart {
   StoreLimit(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, JournalStore& journal,
              const SurplusLimit& surplus)
       : config_(config), ports_(ports), cluster_(cluster), journal_(journal), surplus_(surplus) {}
+
+  /// The nodes that store a replica of this node's journal, or are building one.
+  std::function<std::vector<std::string>()> replica_nodes;
 
   /// The lanes on this node that have reached the bound of their sink. They are broadcast as filters too.
   void set_full_lanes(std::vector<std::string> lanes);
@@ -31,7 +36,19 @@ class StoreLimit final : public ControlPart {
  private:
   enum class Level : std::uint8_t { room, nearly_full, full };
 
-  Level level() const;
+  struct Pressure {
+    Level level = Level::room;
+    bool drops_qos0 = false;
+    std::string short_node{};  ///< whose disk is the cause; empty: node.session_store_max is
+    std::uint64_t free_bytes = UINT64_MAX;
+    std::uint64_t wanted_bytes = 0;  ///< the free space that ends it
+  };
+
+  FreeSpace own_space() const;
+  Pressure disk_pressure(const std::string& node, FreeSpace space, std::uint64_t backlog) const;
+  Pressure pressure() const;
+  std::string alarm_text() const;
+  void update_workers();
   void ask_workers(std::size_t bytes_min);
   void set_filters(const std::string& node, std::vector<std::string> filters);
   void set_own_filters(std::vector<std::string> of_queues);
@@ -42,7 +59,10 @@ class StoreLimit final : public ControlPart {
   cluster::Cluster& cluster_;
   JournalStore& journal_;
   const SurplusLimit& surplus_;
-  Level level_ = Level::room;
+  SpaceReports space_{cluster_};
+  Pressure pressure_;
+  bool drops_qos0_ = false;   ///< as the workers know it
+  bool any_refused_ = false;  ///< on behalf of any node
   TimePoint next_look_{};
   std::size_t unanswered_ = 0;
   bool measuring_ = false;  ///< the workers are asked for the longest queue, not yet for filters

@@ -28,6 +28,15 @@ SurplusLimit::Excess SurplusLimit::excess() const {
   return {messages * (surplus_.bytes / surplus_.messages + 1), broker::Shortage::memory};
 }
 
+std::uint64_t SurplusLimit::unevictable_bytes() const {
+  return std::min(usage_().queued_bytes, unevictable_.value_or(UINT64_MAX));
+}
+
+void SurplusLimit::handle(const SurplusGrew& m, Now) {
+  surplus_.messages += m.messages;
+  unevictable_ = unevictable_bytes();
+}
+
 void SurplusLimit::write_rows(Now now) {
   if (exhausted_ && store_excess() == 0) {
     exhausted_ = false;
@@ -46,6 +55,8 @@ void SurplusLimit::handle(const SurplusTrimmed& m, Now now) {
   surplus_.add(m.remaining);
   if (--unanswered_ != 0) return;
   exhausted_ = store_excess() > surplus_.bytes;
+  unevictable_.reset();
+  if (surplus_.bytes != 0) unevictable_ = amount_above(usage_().queued_bytes, surplus_.bytes);
   const Excess over = excess();
   // A round visits every session, so rounds are spaced and none cuts very little.
   next_round_ = now.mono + Duration(over.bytes == 0 ? 100 : 1000);

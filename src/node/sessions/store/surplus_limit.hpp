@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <utility>
 
 #include "node/contract/config.hpp"
@@ -29,7 +30,9 @@ class SurplusLimit final : public ControlPart {
 
   /// The queues reach 90 % of node.session_store_max even without their surplus.
   bool is_exhausted() const { return exhausted_; }
-  void handle(const SurplusGrew& m, Now) { surplus_.messages += m.messages; }
+  /// The queued bytes that eviction cannot free. It is current while they exceed half of the free space.
+  std::uint64_t unevictable_bytes() const;
+  void handle(const SurplusGrew& m, Now now);
   void handle(const SurplusTrimmed& m, Now now);
   void write_rows(Now now) override;
 
@@ -46,7 +49,8 @@ class SurplusLimit final : public ControlPart {
   const Config& config_;
   std::function<Usage()> usage_;
   std::function<void(TrimSurplus)> ask_workers_;
-  broker::Surplus surplus_;  ///< as last measured, plus the messages added since
+  broker::Surplus surplus_;                   ///< as last measured, plus the messages added since
+  std::optional<std::uint64_t> unevictable_;  ///< as last measured; none: there is no surplus
   std::size_t unanswered_ = 0;
   TimePoint next_round_{};
   bool exhausted_ = false;

@@ -1,0 +1,32 @@
+#pragma once
+// How much free disk space a node's backlogs need.
+
+#include <algorithm>
+#include <cstdint>
+
+namespace meshmq::node {
+
+/// Of the file system that holds a session store.
+struct FreeSpace {
+  static constexpr std::uint64_t megabyte = 1024 * 1024;
+  static constexpr std::uint64_t needed_max = 1024 * megabyte;
+  /// No decision depends on larger amounts.
+  static constexpr std::uint64_t plenty = 2 * needed_max;
+
+  std::uint64_t bytes = plenty;
+  bool has_reserve = true;
+
+  /// Room for a compaction, which writes no more than is live, and for the messages in transit. The
+  /// reserve is enough for a small backlog.
+  std::uint64_t needed_for(std::uint64_t backlog) const {
+    if (has_reserve && backlog < 16 * megabyte) return 0;
+    return std::min({backlog, 64 * megabyte + backlog / 16, needed_max});
+  }
+  /// Whether the change is worth telling other nodes.
+  bool differs_from(const FreeSpace& told) const {
+    const auto [less, more] = std::minmax(bytes, told.bytes);
+    return has_reserve != told.has_reserve || more - less > more / 16;
+  }
+};
+
+}  // namespace meshmq::node
