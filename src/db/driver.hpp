@@ -2,7 +2,8 @@
 // The boundary between a node and the driver of a database, which may be a library of its own.
 //
 // A driver is written as if it blocked, but waits only through its Network. So each wait ends at the query's
-// deadline, or at once when the node stops. Only a sink's write can outlast its deadline. A driver links nothing of the node.
+// deadline, or at once when the node stops. Only a sink's write can outlast its deadline. A driver links
+// nothing of the node.
 
 #include <algorithm>
 #include <atomic>
@@ -124,9 +125,11 @@ class Network {
   virtual Duration time_left() const = 0;
   /// Runs `step` with an earlier deadline.
   virtual Result<void> within(Duration limit, const Step& step) = 0;
-  /// Runs `step` with a new deadline. After that, time_left() is zero, but waits outside within() continue for as long as `keep_waiting` agrees.
+  /// Runs `step` with a new deadline. After that, time_left() is zero, but waits outside within() continue
+  /// for as long as `keep_waiting` agrees.
   virtual Result<void> awaiting(Duration timeout, KeepWaiting keep_waiting, const Step& step) = 0;
-  /// For a call that cannot be interrupted. Its thread is left behind at the deadline, so it must own its data.
+  /// For a call that cannot be interrupted. Its thread is left behind at the deadline, so it must own its
+  /// data.
   virtual Result<void> detached(std::function<void()> call) = 0;
   /// Tries the addresses of the servers in order until one succeeds, each with its share of the time.
   virtual Result<void> first_of(std::span<const Server> servers, const Attempt& attempt) = 0;
@@ -179,7 +182,9 @@ class Connection {
 
  protected:
   virtual Result<void> write_rows(std::span<Write> /*rows*/) { return fail(Errc::unsupported, "not a sink"); }
-  /// Called each time a write has waited for another timeout, from round 0 on. Repeating a write that still runs would store it twice, so the driver cancels it or asks the server about it, through `side`. Returns whether an outcome is still to be expected. Under Network::watch(), it runs on that thread.
+  /// Called each time a write has waited for another timeout, from round 0 on. Repeating a write that still
+  /// runs would store it twice, so the driver cancels it or asks the server about it, through `side`. Returns
+  /// whether an outcome is still to be expected. Under Network::watch(), it runs on that thread.
   virtual bool keep_waiting(Network& /*side*/, unsigned /*round*/) const { return false; }
   bool is_overdue() const { return network_.time_left() == Duration(0); }
 

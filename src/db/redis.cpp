@@ -81,7 +81,8 @@ class RedisConnection final : public Connection {
   }
 
  private:
-  /// Redis runs one command at a time, so it is still busy with the write, or with something before it, for as long as it does not answer a new connection. With other servers to turn to, failover comes first.
+  /// Redis runs one command at a time, so it is still busy with the write, or with something before it, for
+  /// as long as it does not answer a new connection. With other servers to turn to, failover comes first.
   bool keep_waiting(Network& side, unsigned /*round*/) const override {
     if (is_cluster() || !options().group.empty() || options().servers.size() > 1) return false;
     bool is_busy = false;

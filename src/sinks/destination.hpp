@@ -70,7 +70,8 @@ class Destination {
   virtual void test(Tested done) = 0;
   /// Called instead of start(): has the server check a statement without running it.
   virtual void check(const std::string& /*statement*/, Tested done) { test(std::move(done)); }
-  /// Calls `done` once, possibly from within the call, and within a bounded time unless the server is still working on the write. A lane has one batch
+  /// Calls `done` once, possibly from within the call, and within a bounded time unless the server is still
+  /// working on the write. A lane has one batch
   /// outstanding at most. After a record that is neither written, rejected nor skippable, the later ones
   /// with its rule::order_of() must be `retry`.
   virtual void write(BatchPtr batch, Written done) = 0;

@@ -9,7 +9,8 @@
 
 namespace meshmq::sinks {
 
-/// Shrinks only after a timeout, because a server's latency need not depend on the number of rows. Grows only as far as the measured rate allows. Thread rule: any; of concurrent updates, one wins.
+/// Shrinks only after a timeout, because a server's latency need not depend on the number of rows. Grows only
+/// as far as the measured rate allows. Thread rule: any; of concurrent updates, one wins.
 class WriteSize {
  public:
   explicit WriteSize(Duration timeout) : timeout_(timeout) {}

@@ -50,7 +50,8 @@ class InfluxProtocol final : public HttpProtocol {
     return Json::object({{"lines", field_as_json(lines)}});
   }
 
-  /// Some versions answer the empty probe with 400 too, so the status does not tell. Where a response cites a point, its quotes are escaped and do not match.
+  /// Some versions answer the empty probe with 400 too, so the status does not tell. Where a response cites a
+  /// point, its quotes are escaped and do not match.
   bool blames_settings(const http::Response& response) const override {
     const auto has = [&](std::string_view text) { return response.body.find(text) != std::string::npos; };
     return response.status == 400 &&

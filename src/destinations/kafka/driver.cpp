@@ -99,7 +99,8 @@ class KafkaConnection final : public Connection {
  private:
   using Event = Owned<rd_kafka_event_t, rd_kafka_event_destroy>;
 
-  /// Withdraws what has not been sent, and awaits the requests in flight: the broker would not recognize their repetition by a new producer.
+  /// Withdraws what has not been sent, and awaits the requests in flight: the broker would not recognize
+  /// their repetition by a new producer.
   bool keep_waiting(Network& /*side*/, unsigned round) const override {
     rd_kafka_purge(producer_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING);
     return round < 2;

@@ -176,7 +176,8 @@ class MongoConnection final : public Connection {
  public:
   using Connection::Connection;
 
-  /// A sink's only server is used directly while it is the primary, because the names that the members have for each other may not be reachable from here.
+  /// A sink's only server is used directly while it is the primary, because the names that the members have
+  /// for each other may not be reachable from here.
   Result<void> open() override {
     if (options().user != "sink" || !is_direct(options())) return connect(options());
     auto direct = network().within(network().time_left() / (replica_set() ? 2 : 1), [this] {

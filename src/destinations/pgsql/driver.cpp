@@ -130,7 +130,8 @@ class PgsqlConnection final : public Connection {
   /// Of one transaction; each has a savepoint.
   using Steps = std::vector<std::span<Write>>;
 
-  /// Cancelling a commit would only end its wait for a synchronous standby, so a commit is awaited. The limit is for a proxy that has lost the response.
+  /// Cancelling a commit would only end its wait for a synchronous standby, so a commit is awaited. The limit
+  /// is for a proxy that has lost the response.
   bool keep_waiting(Network& side, unsigned round) const override {
     if (is_committing() && options().timeout * round < std::chrono::hours(1) && server_responds(side))
       return true;
@@ -182,7 +183,8 @@ class PgsqlConnection final : public Connection {
     return commit(rows);
   }
 
-  /// Takes two round trips for each transaction, however many of its rows are bad. The rows of clients without an earlier rejection share savepoints, until one of them turns out to be bad.
+  /// Takes two round trips for each transaction, however many of its rows are bad. The rows of clients
+  /// without an earlier rejection share savepoints, until one of them turns out to be bad.
   Result<void> write_around_bad_rows(std::span<Write> rows) {
     if (auto allowed = try_transaction_block(); !allowed) return allowed;
     bool shares = suspects_.any();
@@ -227,7 +229,8 @@ class PgsqlConnection final : public Connection {
     return {};
   }
 
-  /// After an error the server skips to the next Sync. So the savepoint advances only past a good step, and the rollback undoes only a bad one.
+  /// After an error the server skips to the next Sync. So the savepoint advances only past a good step, and
+  /// the rollback undoes only a bad one.
   Result<void> send_with_savepoints(std::span<Write> rows, const Steps& steps) {
     if (auto described = describe(rows); !described) return described;
     const auto end_step = [this] {
