@@ -35,7 +35,7 @@ emqx5::Type mongo_connector_type() {
                            {"password", "password"},
                            {"auth_source", "auth_source"},
                            {"pool_size", "pool_size"},
-                           {"srv_record", "srv_record", Form::only_false},
+                           {"srv_record", "srv_record", Form::only_if_true},
                            {"use_legacy_protocol", "", Form::no_effect},
                            {"topology", "", Form::no_effect}},
                           "ssl"),

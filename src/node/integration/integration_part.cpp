@@ -107,16 +107,37 @@ class IntegrationPart::Implementation final : public Integration {
 
 // ---------------------------------------------------------------- definitions
 
+namespace {
+
+/// Empty if there is none.
+std::string member_before_0_4(const cluster::Cluster& cluster) {
+  for (const std::string& node : cluster.membership().others()) {
+    if (!cluster.has_feature(node, cluster::wire::feature_free_space)) return node;
+  }
+  return {};
+}
+
+Result<void> check_supported(const std::string& newer_setting, const std::string& older_member) {
+  if (newer_setting.empty() || older_member.empty()) return {};
+  return fail(Errc::unsupported, fmt::format("{}: {} does not support it; upgrade all members first",
+                                             newer_setting, older_member));
+}
+
+}  // namespace
+
 template <class Definition>
 Result<void> IntegrationPart::Implementation::store(const DefinitionTable::Name& name,
                                                     const Definition& definition, Now now) {
   if (Result<void> allowed = check_members(); !allowed) return allowed;
   if (Result<void> allowed = check_not_configured(name); !allowed) return allowed;
   if (Result<void> valid = catalog().check(definition); !valid) return valid;
-  if (const std::string older = sinks_.older_member(); !older.empty()) {
-    if (const std::string unknown = rule::unknown_to_0_2(definition); !unknown.empty())
-      return fail(Errc::unsupported,
-                  fmt::format("{}: {} does not support it; upgrade all members first", unknown, older));
+  if (Result<void> known = check_supported(rule::unknown_to_0_2(definition), sinks_.older_member()); !known)
+    return known;
+  if constexpr (std::is_same_v<Definition, rule::Resource>) {
+    if (Result<void> known =
+            check_supported(rule::unknown_to_0_3(definition), member_before_0_4(context_.cluster));
+        !known)
+      return known;
   }
   definitions_.store(name, encode(definition), now);
   publish_changes(now);

@@ -31,7 +31,7 @@ Value to_param(const Value& value, Field::Form form) {
   switch (form) {
     case Field::Form::same:
     case Field::Form::no_effect:
-    case Field::Form::only_false:
+    case Field::Form::only_if_true:
       break;
     case Field::Form::millis:
       if (value.is_integer()) return fmt::format("{}ms", value.integer());
@@ -155,7 +155,7 @@ class Translator {
       if (is_blank(member.value)) continue;
       if (field != fields.end() && field->form != Field::Form::no_effect) {
         // Older nodes would refuse the param, even if it is false.
-        if (field->form == Field::Form::only_false && to_boolean(member.value) == false) continue;
+        if (field->form == Field::Form::only_if_true && to_boolean(member.value) == false) continue;
         if (!field->param.empty()) params.set(field->param, to_param(member.value, field->form));
       } else if (member.value.is_object() && std::ranges::any_of(fields, is_below)) {
         read_members(member.value, path + ".", fields, params);

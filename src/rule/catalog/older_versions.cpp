@@ -1,6 +1,7 @@
 #include "rule/catalog/older_versions.hpp"
 
 #include <algorithm>
+#include <span>
 #include <string_view>
 
 #include "rule/sql/json.hpp"
@@ -13,10 +14,12 @@ constexpr std::string_view types_of_0_2[] = {
     "backend_mysql", "backend_pgsql", "backend_redis", "bridge_kafka", "bridge_mqtt", "influxdb", "web_hook"};
 constexpr std::string_view settings_after_0_2[] = {"reject_after", "max_dead_letter_bytes",
                                                    "dead_letter_overflow", "ordering_key", "escape_json"};
+constexpr std::string_view settings_after_0_3[] = {"srv_record", "write_concern", "native_dates",
+                                                   "literal_payloads"};
 
-std::string newer_setting_in(const std::string& json) {
+std::string newer_setting_in(const std::string& json, std::span<const std::string_view> newer) {
   const Value settings = parse_json(json).value_or(Value());
-  for (const std::string_view name : settings_after_0_2) {
+  for (const std::string_view name : newer) {
     if (settings.find(name) != nullptr) return std::string(name);
   }
   return {};
@@ -24,7 +27,7 @@ std::string newer_setting_in(const std::string& json) {
 
 std::string newer_setting_of(const std::vector<Action>& actions) {
   for (const Action& action : actions) {
-    if (std::string name = newer_setting_in(action.params); !name.empty()) return name;
+    if (std::string name = newer_setting_in(action.params, settings_after_0_2); !name.empty()) return name;
     if (std::string name = newer_setting_of(action.fallbacks); !name.empty()) return name;
   }
   return {};
@@ -33,8 +36,9 @@ std::string newer_setting_of(const std::vector<Action>& actions) {
 }  // namespace
 
 std::string unknown_to_0_2(const Resource& resource) {
-  return std::ranges::count(types_of_0_2, resource.type) == 0 ? resource.type
-                                                              : newer_setting_in(resource.config);
+  return std::ranges::count(types_of_0_2, resource.type) == 0
+             ? resource.type
+             : newer_setting_in(resource.config, settings_after_0_2);
 }
 
 std::string unknown_to_0_2(const SharedAction& shared) {
@@ -43,6 +47,10 @@ std::string unknown_to_0_2(const SharedAction& shared) {
 
 std::string unknown_to_0_2(const Rule& rule) {
   return newer_setting_of(rule.actions);
+}
+
+std::string unknown_to_0_3(const Resource& resource) {
+  return newer_setting_in(resource.config, settings_after_0_3);
 }
 
 }  // namespace meshmq::rule

@@ -1,5 +1,5 @@
 #pragma once
-// What version 0.2 cannot read. It would not run such a definition, and acknowledge the messages for it.
+// What older versions cannot read. They would not run such a definition, and acknowledge the messages for it.
 
 #include <string>
 
@@ -11,5 +11,6 @@ namespace meshmq::rule {
 std::string unknown_to_0_2(const Resource& resource);
 std::string unknown_to_0_2(const SharedAction& shared);
 std::string unknown_to_0_2(const Rule& rule);
+std::string unknown_to_0_3(const Resource& resource);
 
 }  // namespace meshmq::rule

@@ -10,12 +10,12 @@ namespace meshmq::rule::emqx5 {
 struct Field {
   enum class Form : std::uint8_t {
     same,
-    millis,      ///< a duration; a number without a unit is in milliseconds
-    verify,      ///< verify_peer, verify_none
-    pem,         ///< a path, or the file's text
-    protocol,    ///< v3, v4, v5
-    no_effect,   ///< has no param, and causes a warning
-    only_false,  ///< has no param, and is refused unless it is false
+    millis,        ///< a duration; a number without a unit is in milliseconds
+    verify,        ///< verify_peer, verify_none
+    pem,           ///< a path, or the file's text
+    protocol,      ///< v3, v4, v5
+    no_effect,     ///< has no param, and causes a warning
+    only_if_true,  ///< its param is left out if it is false
   };
   std::string_view path{};
   std::string_view param{};

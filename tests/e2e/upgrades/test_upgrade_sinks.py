@@ -75,6 +75,12 @@ class SinkBacklog(MixedCluster):
         refused = node.ctl("resources", "create", "web_hook", "-c", config, code=1)
         self.assertRegex(refused.out + refused.err, "ordering_key: .* upgrade all members first")
 
+    def test_a_mongodb_setting_that_an_older_member_cannot_read_is_refused(self):
+        node = self.cluster_of([BIN, EARLIER], {})[0]
+        config = '{"server": "127.0.0.1:1", "database": "d", "native_dates": true}'
+        refused = node.ctl("resources", "create", "backend_mongo", "-c", config, code=1)
+        self.assertIn("upgrade all members first", refused.out + refused.err)
+
     def test_survives_a_downgrade(self):
         self.roll(BIN, EARLIER)
 
