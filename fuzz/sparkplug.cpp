@@ -1,7 +1,7 @@
 // Sparkplug B payloads: what is decoded can be encoded without loss, and read as a birth.
 
 #include "fuzz.hpp"
-#include "rule/functions/sparkplug_births.hpp"
+#include "rule/functions/sparkplug_birth.hpp"
 #include "rule/functions/sparkplug_codec.hpp"
 
 namespace meshmq::fuzz {
@@ -9,14 +9,14 @@ namespace {
 
 void run(std::string_view bytes) {
   constexpr auto form = rule::SparkplugBytes::base64;
-  rule::SparkplugBirths births(4096);
-  const std::size_t forgotten =
-      births.observe(*mqtt::Message::make({.topic = "spBv1.0/g/NBIRTH/n", .payload = bytes}));
+  const auto declared = rule::SparkplugBirth::declarations_of(bytes, 4096);
+  // A row from another node or from the disk may hold anything.
+  const rule::SparkplugBirth birth("key", declared.value_or(std::string(bytes)));
+  if (const auto* metric = birth.find(nullptr, std::uint64_t{1}))
+    FUZZ_CHECK(birth.find(nullptr, metric->name) != nullptr);
   rule::Workspace work;
   const rule::Value decoded = rule::decode_sparkplug(bytes, form, work);
   if (work.failed()) return;
-  FUZZ_CHECK((forgotten == 0) ==
-             (births.find(*mqtt::Message::make({.topic = "spBv1.0/g/NDATA/n"})) != nullptr));
   const std::string encoded = rule::encode_sparkplug(decoded, form, work);
   FUZZ_CHECK(rule::decode_sparkplug(encoded, form, work) == decoded && !work.failed());
 }

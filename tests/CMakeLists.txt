@@ -197,10 +197,13 @@ meshmq_e2e_test(queues/queues threads)
 
 meshmq_e2e_test(rules/exhook)
 meshmq_e2e_test(rules/exhook_faults threads)
+meshmq_e2e_test(rules/exhook_meanings)
+meshmq_e2e_test(rules/exhook_proxies)
 meshmq_e2e_test(rules/presence_events)
 meshmq_e2e_test(rules/rule_limits)
 meshmq_e2e_test(rules/rules)
 meshmq_e2e_test(rules/sparkplug)
+meshmq_e2e_test(rules/sparkplug_births threads)
 
 meshmq_e2e_test(sinks/bridge_resources)
 meshmq_e2e_test(sinks/bridges threads)

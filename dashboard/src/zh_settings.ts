@@ -42,6 +42,18 @@ export const zhSettings: Record<string, string> = {
   "Overrides exhook.request_failed_action for this server": "为此服务器覆盖 exhook.request_failed_action",
   "Overrides exhook.publish_failed_action for this server": "为此服务器覆盖 exhook.publish_failed_action",
   "Overrides exhook.auto_reconnect for this server": "为此服务器覆盖 exhook.auto_reconnect",
+  "Overrides exhook.pool_size for this server": "为此服务器覆盖 exhook.pool_size",
+  "Number of connections from each node to a hook server; the calls of one client share a connection":
+    "每个节点到钩子服务器的连接数；同一客户端的调用使用同一连接",
+  "Also call the hook message.publish for messages that rules republish and that bridges receive":
+    "对规则重新发布的消息和桥接收到的消息也调用 message.publish 钩子",
+  "Send allow_anonymous instead of false as the `result` of client.authenticate to version 1 servers, as EMQ X 4.3 does":
+    "与 EMQ X 4.3 一样，向版本 1 的服务器发送 allow_anonymous 而非 false 作为 client.authenticate 的 `result`",
+  "Sender that rules and hooks see for an API message without a clientid; EMQX 5 uses http_api":
+    "API 消息没有 clientid 时，规则和钩子看到的发送者；EMQX 5 使用 http_api",
+  "Send a rebirth request to a Sparkplug edge node whose metrics a rule cannot resolve":
+    "规则无法解析 Sparkplug 边缘节点的指标时，向其发送 Rebirth 请求",
+  "Maximum total size of the Sparkplug births that the cluster stores": "集群存储的 Sparkplug Birth 消息的总大小上限",
   "CA certificates (PEM) for verifying the hook server; if unset, the system trust store is used":
     "用于验证钩子服务器的 CA 证书（PEM）；未设置时使用系统信任库",
   "Client certificate (PEM) that the node presents to the hook server":

@@ -58,21 +58,25 @@ class SimulatedHooks final : private exhook::Channel, public std::enable_shared_
     after(100_ms, [this] { tick(); });
   }
 
-  void call(exhook::CallId id, const std::string& path, std::string_view request, Duration) override {
+  void call(exhook::PoolIndex index, exhook::CallId id, const std::string& path, std::string_view request,
+            Duration) override {
     const std::uint64_t fault = may_fail_() ? random_.below(400) : 400;
     if (fault == 0) return;  // the call hangs
     if (fault == 1) down_until_ = scheduler_.now_us() + static_cast<Micros>(random_.below(1_s));
     const auto delay = static_cast<Micros>(random_.below(fault < 20 ? 100_ms : 4_ms));
-    after(delay, [this, id, fault, response = hook_response(path, request)] {
+    after(delay, [this, index, id, fault, response = hook_response(path, request)] {
       const bool is_down = scheduler_.now_us() < down_until_;
       if (!is_down && fault != 2) return server_.responded(id, std::string_view(response), scheduler_.now());
-      server_.disconnected();
+      server_.disconnected(index, !is_down);
       server_.responded(id, fail(is_down ? Errc::unreachable : Errc::refused, "simulated"), scheduler_.now());
     });
   }
   // The response may still arrive.
   void cancel(exhook::CallId) override {}
-  void renew() override {}
+  void renew(exhook::PoolIndex) override {}
+  std::size_t stream_limit(exhook::PoolIndex) const override { return 16; }
+  void probe(exhook::CallId) override {}
+  bool close_if_silent(exhook::CallId) override { return false; }
 
   void after(Micros delay, std::function<void()> action) {
     scheduler_.after(delay, [weak = weak_from_this(), run = std::move(action)] {
@@ -98,8 +102,8 @@ class SimulatedHooks final : private exhook::Channel, public std::enable_shared_
   Process& process_;
   const std::function<bool()> may_fail_;
   exhook::Dispatcher dispatcher_{{}, Logger(&process_)};
-  exhook::HookServer& server_ =
-      dispatcher_.add({.name = "simulated", .timeout = Duration(500), .refuse_on_failure = true}, *this);
+  exhook::HookServer& server_ = dispatcher_.add(
+      {.name = "simulated", .timeout = Duration(500), .refuse_on_failure = true, .pool_size = 2}, *this);
   Micros down_until_ = 0;
 };
 

@@ -70,7 +70,12 @@ constexpr Feature all_features[] = {
     {"expiry", 30, nullptr,
      [](Publication& p, Random& r) { p.expiry_s = r.percent(20) ? 1 + r.percent(50) : p.expiry_s; }},
     {"api", 35, nullptr, [](Publication& p, Random& r) { p.through_api = r.percent(25); }},
-    {"hooks", 15, [](Plan& p, Random&) { p.hooks = true; }, nullptr},
+    {"hooks", 15,
+     [](Plan& p, Random& r) {
+       p.hooks = true;
+       p.config.rules.pass_hooks = r.percent(50);
+     },
+     nullptr},
     {"wills", 30, add_wills, nullptr},
     {"clean", 40,
      [](Plan& p, Random& r) {

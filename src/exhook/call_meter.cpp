@@ -34,6 +34,11 @@ void CallMeter::dropped(Hook hook, std::uint64_t count, TimePoint now) {
   dropping_until_ = now + alarm_time;
 }
 
+void CallMeter::unchecked(TimePoint now) {
+  ++status_.counters[Hook::message_publish].unchecked;
+  unchecked_until_ = now + alarm_time;
+}
+
 void CallMeter::tick(TimePoint now) {
   if (now - sampled_at_ < std::chrono::seconds(1)) return;
   const auto elapsed_ms = static_cast<std::uint64_t>((now - std::exchange(sampled_at_, now)).count());
@@ -50,6 +55,8 @@ std::string CallMeter::trouble(TimePoint now) const {
     if (failures.in_a_row >= failures_for_alarm && now < failures.until)
       return fmt::format("{} fails: {}", name_of(hook), failures.why);
   }
+  if (now < unchecked_until_)
+    return "messages were published unchecked, because their calls failed (exhook.publish_failed_action)";
   return now < dropping_until_ ? "events were dropped, because their 32 MB buffer was full" : "";
 }
 

@@ -20,10 +20,16 @@ class CallMeter {
   void succeeded(Hook hook);
   void failed(Hook hook, std::string_view why, TimePoint now);
   void dropped(Hook hook, std::uint64_t count, TimePoint now);
+  /// A message goes on although its call has failed.
+  void unchecked(TimePoint now);
   /// The outage that explains the failures so far is over.
-  void recovered() { failures_.clear(); }
+  void recovered() {
+    failures_.clear();
+    unchecked_until_ = {};
+  }
   void tick(TimePoint now);
-  /// Empty unless, within the last minute, a hook has kept failing or events were dropped.
+  /// Empty unless, within the last minute, a hook has kept failing, a message was not checked,
+  /// or events were dropped.
   std::string trouble(TimePoint now) const;
 
  private:
@@ -39,6 +45,7 @@ class CallMeter {
   std::map<Hook, std::uint64_t> sampled_calls_;
   TimePoint sampled_at_{};
   TimePoint dropping_until_{};
+  TimePoint unchecked_until_{};
   TimePoint next_log_{};
 };
 

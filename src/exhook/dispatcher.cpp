@@ -99,12 +99,28 @@ void Dispatcher::advance(const std::shared_ptr<Walk>& walk, Now now) {
       walk->outcome = {.verdict = Verdict::provoked, .why = "the client's name or password is not UTF-8"};
       break;
     }
+    set_v1_result(server.status(), *walk);
     auto done = [this, walk, &server](const Result<ReturnedValue>& value, Now at) {
-      apply_response(server.status(), value, walk->job, walk->outcome) ? finish(*walk) : advance(walk, at);
+      const bool is_final = apply_response(server.status(), value, walk->job, walk->outcome);
+      if (!value && walk->job.message && (!is_final || walk->job.is_will)) server.count_unchecked(at);
+      is_final ? finish(*walk) : advance(walk, at);
     };
-    return server.submit({job.hook, job.order_key, requests_.complete(job), {}, std::move(done)}, now);
+    return server.submit(
+        {job.hook, job.order_key, requests_.complete(job), {}, std::move(done), job.overtakes_at}, now);
   }
   finish(*walk);
+}
+
+/// A server that returns the result it was given would accept more clients, so this is an option.
+void Dispatcher::set_v1_result(const ServerStatus& server, Walk& walk) {
+  if (!walk.job.allows_anonymous || walk.outcome.verdict != Verdict::undecided) return;
+  const bool is_v1 = server.version == Version::v1;
+  walk.job.result = is_v1 && server.settings.v1_anonymous_result;
+  if (!is_v1 || walk.job.result || std::exchange(warned_of_v1_result_, true)) return;
+  log_.warning(
+      "hook server {}: the `result` of client.authenticate is false, while EMQ X 4.3 sends allow_anonymous. "
+      "If the server relies on that, set exhook.v1_anonymous_result = on",
+      server.settings.name);
 }
 
 void Dispatcher::finish(Walk& walk) {

@@ -42,6 +42,7 @@ class Dispatcher {
 
   void broadcast(const Job& event, Now now);
   void advance(const std::shared_ptr<Walk>& walk, Now now);
+  void set_v1_result(const ServerStatus& server, Walk& walk);
   void finish(Walk& walk);
 
   const Requests requests_;
@@ -49,6 +50,7 @@ class Dispatcher {
   std::deque<HookServer> servers_;
   std::map<Requester, Reply> replies_;
   std::uint64_t changes_ = 0;
+  bool warned_of_v1_result_ = false;
 };
 
 }  // namespace meshmq::exhook

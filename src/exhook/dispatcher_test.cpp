@@ -1,81 +1,7 @@
-#include "exhook/dispatcher.hpp"
+#include "exhook/testing/dispatcher_fixture.hpp"
 
-#include <gtest/gtest.h>
-
-#include "protobuf/writer.hpp"
-
-namespace meshmq::exhook {
+namespace meshmq::exhook::testing {
 namespace {
-
-using protobuf::Writer;
-using Verdict = Outcome::Verdict;
-using namespace std::chrono_literals;
-
-struct RecordingChannel final : Channel {
-  struct Sent {
-    CallId id;
-    std::string path;
-    std::string request;
-  };
-  void call(CallId id, const std::string& path, std::string_view request, Duration) override {
-    sent.push_back({id, path, std::string(request)});
-  }
-  void cancel(CallId id) override {
-    std::erase_if(sent, [&](const Sent& one) { return one.id == id; });
-  }
-  void renew() override { ++renewals; }
-
-  std::deque<Sent> sent;
-  int renewals = 0;
-};
-
-std::string registration(std::string_view hook, std::string_view filter = "#") {
-  return Writer().bytes(1, Writer().text(1, hook).text(2, filter).take()).take();
-}
-
-std::string all_hooks() {
-  return registration("client.authenticate") + registration("client.connected") +
-         registration("message.publish") + registration("message.acked");
-}
-
-class DispatcherTest : public ::testing::Test {
- protected:
-  void add(ServerSettings settings = {}) {
-    dispatcher.add(std::move(settings), channels.emplace_back());
-    dispatcher.tick(now);
-  }
-  void add_loaded(ServerSettings settings = {}) {
-    add(std::move(settings));
-    respond(all_hooks(), channels.size() - 1);
-  }
-  /// Answers the oldest call, and returns its method.
-  std::string respond(const Result<std::string_view>& response = "", std::size_t server = 0) {
-    const RecordingChannel::Sent call = channels[server].sent.at(0);
-    channels[server].sent.pop_front();
-    dispatcher.servers()[server].responded(call.id, response, now);
-    return call.path.substr(call.path.rfind('/') + 1);
-  }
-  void submit(Hook hook, const std::string& key = {}, std::string request = {}) {
-    Job job{.hook = hook, .token = ++tokens, .order_key = key, .request = std::move(request), .topic = "t"};
-    if (hook == Hook::message_publish) job.message = mqtt::Message::make({.topic = "t"});
-    dispatcher.submit({0, {job}}, now);
-  }
-  void wait(Duration time) {
-    now.mono += time;
-    dispatcher.tick(now);
-  }
-  std::vector<Outcome> outcomes() {
-    auto replies = dispatcher.take_replies();
-    return replies.empty() ? std::vector<Outcome>() : replies[0].second.outcomes;
-  }
-  std::size_t running() const { return channels[0].sent.size(); }
-  ServerStatus status() const { return dispatcher.status()[0]; }
-
-  Now now{TimePoint(1h)};
-  std::uint64_t tokens = 0;
-  std::deque<RecordingChannel> channels;
-  Dispatcher dispatcher{{}, Logger()};
-};
 
 TEST_F(DispatcherTest, TriesEachVersionOnceAndThenWaitsASecond) {
   add({.auto_reconnect = 60s});
@@ -133,12 +59,12 @@ TEST_F(DispatcherTest, APublishWaitsForItsClientsEventsExceptThoseOfMessages) {
   EXPECT_TRUE(dispatcher.servers()[0].is_idle());
 }
 
-TEST_F(DispatcherTest, EventsLeaveRoomForOtherCallsWhoseTimeoutIncludesQueueing) {
+TEST_F(DispatcherTest, EventsLeaveRoomForOtherCallsWhichAllFailIfTheServerIsSilent) {
   add_loaded();
   for (int i = 0; i < 2000; ++i) submit(Hook::client_connected);
-  EXPECT_EQ(running(), HookServer::running_events_max);
+  EXPECT_EQ(running(), CallLimits::events_max);
   for (int i = 0; i < 2000; ++i) submit(Hook::client_authenticate);
-  EXPECT_EQ(running(), HookServer::running_max);
+  EXPECT_EQ(running(), CallLimits::events_max + CallLimits::access_max);
   wait(5s);
   EXPECT_EQ(outcomes().size(), 2000U);
 }
@@ -149,29 +75,29 @@ TEST_F(DispatcherTest, AFullBufferDropsMessageEventsFirstAndRaisesTheAlarm) {
     for (int i = 0; i < 30; ++i) submit(hook, "c", std::string(1 << 20, 'x'));
   }
   wait(100ms);
-  EXPECT_EQ(status().counters.at(Hook::message_acked).dropped, 30U - 1 - 24);
+  EXPECT_EQ(status().counters.at(Hook::message_acked).dropped, 30U - 24);
   EXPECT_EQ(status().counters.at(Hook::client_connected).dropped, 30U - 8);
   EXPECT_NE(status().trouble, "");
   wait(1min);
   EXPECT_EQ(status().trouble, "");
 }
 
-TEST_F(DispatcherTest, OnlyARefusedCallIsRepeatedAndItKeepsItsPlace) {
+TEST_F(DispatcherTest, ARefusedCallIsRepeatedAndKeepsItsPlace) {
   add_loaded({.refuse_on_failure = true});
   submit(Hook::message_publish, "c");
   submit(Hook::client_connected, "c");
-  dispatcher.servers()[0].disconnected();
-  respond(fail(Errc::refused, "GOAWAY"));
+  dispatcher.servers()[0].disconnected(0, false);
+  respond(fail(Errc::refused, "closed"));
   wait(100ms);
   EXPECT_EQ(respond(all_hooks()), "OnProviderLoaded");
-  EXPECT_EQ(respond(fail(Errc::unreachable, "reset")), "OnMessagePublish");
+  EXPECT_EQ(respond(fail(Errc::io, "13")), "OnMessagePublish");
   EXPECT_EQ(outcomes().at(0).verdict, Verdict::failed);
   EXPECT_EQ(respond(), "OnClientConnected");
 }
 
 TEST_F(DispatcherTest, ASilentServerGoesDownAndItsEventsWaitForIt) {
   add_loaded();
-  for (int i = 0; i < HookServer::timeouts_max; ++i) {
+  for (int i = 0; i < Subchannel::timeouts_max; ++i) {
     EXPECT_EQ(channels[0].renewals, 0);
     submit(Hook::client_authenticate);
     wait(5s);
@@ -191,10 +117,10 @@ TEST_F(DispatcherTest, ASilentServerGoesDownAndItsEventsWaitForIt) {
 TEST_F(DispatcherTest, AFailureDoesNotOvertakeAnEarlierMessageOfItsClient) {
   add_loaded();
   submit(Hook::message_publish, "c");
-  dispatcher.servers()[0].disconnected();
+  dispatcher.servers()[0].disconnected(0, false);
   wait(100ms);
   submit(Hook::message_publish, "c");
-  dispatcher.servers()[0].responded(channels[0].sent.back().id, fail(Errc::unreachable, "refused"), now);
+  dispatcher.servers()[0].responded(channels[0].sent.back().id, fail(Errc::io, "13"), now);
   submit(Hook::message_publish, "c");
   respond();
   std::vector<std::uint64_t> order;
@@ -211,4 +137,4 @@ TEST(ExHookResponses, ATruncatedOrInvalidRegistrationIsAnError) {
 }
 
 }  // namespace
-}  // namespace meshmq::exhook
+}  // namespace meshmq::exhook::testing

@@ -6,13 +6,14 @@
 #include <utility>
 #include <vector>
 
+#include "base/hash.hpp"
+
 namespace meshmq::exhook {
 
 namespace {
 
-/// Short, because clients are refused meanwhile.
-constexpr Duration load_interval_max = std::chrono::seconds(1);
-constexpr int call_attempts_max = 3;
+/// Further ones wait for a tick, or a peer that refuses everything would cause a busy loop.
+constexpr int prompt_retries_max = 3;
 
 tl::unexpected<Error> no_response(const ServerSettings& settings) {
   return fail(Errc::timed_out,
@@ -22,141 +23,158 @@ tl::unexpected<Error> no_response(const ServerSettings& settings) {
 }  // namespace
 
 HookServer::HookServer(ServerSettings settings, const Requests& requests, Channel& channel, Logger log)
-    : requests_(requests), channel_(channel), log_(log), status_{.settings = std::move(settings)} {}
+    : channel_(channel), log_(log), status_{.settings = std::move(settings)} {
+  for (PoolIndex index = 0; index < status_.settings.pool_size; ++index)
+    pool_.emplace_back(Subchannel::Context{status_.settings, requests, channel, last_id_}, index);
+}
 
 // ---------------------------------------------------------------- loading
 
-void HookServer::load(Version version, Now now) {
-  state_ = State::loading;
-  tried_version_ = version;
-  provider_call_ = ++last_id_;
-  load_deadline_ = now.mono + status_.settings.timeout;
-  channel_.call(provider_call_, path_of(version, "OnProviderLoaded"), requests_.provider_loaded(version, now),
-                status_.settings.timeout);
-}
-
-void HookServer::handle_loaded(const Result<std::string_view>& response, Now now) {
-  provider_call_ = 0;
-  if (state_ == State::unloading) {
-    state_ = State::stopped;
-    return;
+void HookServer::handle_loaded(Subchannel& subchannel, const Result<std::string_view>& response, Now now) {
+  if (auto hooks = subchannel.loaded(response, now)) {
+    if (!status_.up || status_.hooks != *hooks) ++status_.changes;
+    if (!std::exchange(status_.up, true)) {
+      meter_.recovered();
+      log_.log(LogLevel::notice, "Loaded the hook server {}: version {}, {} hooks", status_.settings.name,
+               static_cast<int>(subchannel.version()), hooks->size());
+    }
+    status_.version = subchannel.version();
+    status_.hooks = *std::move(hooks);
+    for (const auto& entry : status_.hooks) status_.counters.try_emplace(entry.first);
   }
-  if (!response && response.error().code == Errc::unsupported && tried_version_ != Version::v1)
-    return load(tried_version_ == Version::v2 ? Version::v3 : Version::v1, now);
-  auto hooks = response.and_then(decode_loaded);
-  if (!hooks) return handle_load_failure(hooks.error().message, now);
-  if (!std::exchange(status_.up, true)) {
-    meter_.recovered();
-    log_.log(LogLevel::notice, "Loaded the hook server {}: version {}, {} hooks", status_.settings.name,
-             static_cast<int>(tried_version_), hooks->size());
+  update_health(now);
+}
+
+void HookServer::update_health(Now now) {
+  const auto down = static_cast<std::size_t>(std::ranges::count_if(pool_, &Subchannel::is_down));
+  if (down == pool_.size()) {
+    if (std::exchange(status_.up, false)) ++status_.changes;
+    status_.trouble = pool_.front().error();
+    if (status_.version || status_.settings.auto_reconnect != Duration(0)) return;
+    stopped_ = true;
+    status_.trouble += "; not retried (exhook.auto_reconnect)";
+  } else if (status_.up) {
+    status_.trouble = meter_.trouble(now.mono);
+    if (down == 0 || !status_.trouble.empty()) return;
+    status_.trouble = fmt::format("{} of {} connections are down: {}", down, pool_.size(),
+                                  std::ranges::find_if(pool_, &Subchannel::is_down)->error());
   }
-  state_ = State::loaded;
-  timeouts_ = 0;
-  ++status_.changes;
-  status_.version = tried_version_;
-  status_.hooks = *std::move(hooks);
-  status_.trouble = meter_.trouble(now.mono);
-  for (const auto& entry : status_.hooks) status_.counters.try_emplace(entry.first);
-  send_queued(now);
-}
-
-void HookServer::handle_load_failure(const std::string& why, Now now) {
-  const Duration interval = status_.settings.auto_reconnect;
-  const bool retries = interval != Duration(0);
-  state_ = retries || status_.version ? State::disconnected : State::stopped;
-  load_at_ = now.mono + (retries ? std::min(interval, load_interval_max) : load_interval_max);
-  if (std::exchange(status_.up, false)) ++status_.changes;
-  status_.trouble = "OnProviderLoaded failed: " + why;
-  if (state_ == State::stopped) status_.trouble += "; not retried (exhook.auto_reconnect)";
-  channel_.renew();
-  while (const auto call = queue_.pop_expired(TimePoint::max())) reject(*call, now);
-}
-
-void HookServer::disconnected() {
-  if (state_ == State::loaded) state_ = State::disconnected;
 }
 
 void HookServer::unload() {
-  provider_call_ = 0;
-  if (std::exchange(state_, State::stopped) != State::loaded) return;
-  state_ = State::unloading;
-  provider_call_ = ++last_id_;
-  channel_.call(provider_call_, path_of(*status_.version, "OnProviderUnloaded"),
-                requests_.provider_unloaded(), status_.settings.timeout);
+  stopped_ = true;
+  for (Subchannel& subchannel : pool_) subchannel.unload();
 }
 
 bool HookServer::is_idle() const {
-  if (state_ == State::unloading) return false;
-  return state_ == State::stopped || !status_.up || (queue_.empty() && running_.empty());
+  if (!stopped_) return !status_.up || queue_.empty();
+  return std::ranges::all_of(pool_, [](const Subchannel& one) { return one.provider_call() == 0; });
 }
 
-// ---------------------------------------------------------------- calls
+// ---------------------------------------------------------------- sending
 
 void HookServer::submit(Call call, Now now) {
   if (is_event(call.hook)) {
     if (queue_.event_bytes() >= event_bytes_max(call.hook)) return meter_.dropped(call.hook, 1, now.mono);
-  } else if (!status_.up && status_.is_known()) {
-    return reject(call, now);
+  } else if (call.hook == Hook::message_publish) {
+    call.overtakes_at = now.mono + status_.settings.timeout;
+  } else if (is_down()) {
+    return finish(call, fail(Errc::unreachable, status_.trouble), now);
   }
   call.id = ++last_id_;
-  call.deadline = now.mono + status_.settings.timeout;
+  call.waiting_since = now.mono;
+  if (pool_.size() > 1)
+    call.home = static_cast<PoolIndex>((call.order_key.empty() ? call.id : hash_bytes(call.order_key)) %
+                                       pool_.size());
   queue_.push(std::move(call));
+  queue_.overtake(now.mono, now.mono);
   send_queued(now);
 }
 
-/// An earlier call of the same client may still run on a closing connection, and must not be overtaken.
-void HookServer::reject(const Call& call, Now now) {
-  const auto down = fail(Errc::unreachable, status_.trouble);
-  const auto earlier = std::ranges::find_if(running_, [&](const auto& one) {
-    return one.second.done && !call.order_key.empty() && one.second.order_key == call.order_key;
-  });
-  if (earlier != running_.end()) {
-    channel_.cancel(earlier->first);
-    responded(earlier->first, down, now);
-  }
-  finish(call, down, now);
+PoolIndex HookServer::route(PoolIndex home) const {
+  PoolIndex index = home;
+  for (std::size_t tried = 0; tried < pool_.size() && pool_[index].is_down(); ++tried)
+    index = static_cast<PoolIndex>((index + 1U) % pool_.size());
+  return index;
 }
 
 void HookServer::send_queued(Now now) {
-  while (state_ == State::loaded && running_.size() < running_max) {
-    std::optional<Call> call = queue_.pop(running_events_ >= running_events_max);
-    if (!call) return;
-    // The server has been loaded since the call was queued.
-    if (!status_.hooks.contains(call->hook)) {
-      queue_.release(call->order_key);
-      if (call->done) call->done(ReturnedValue(), now);
-      continue;
+  if (is_down()) return reject_queued(now);
+  const CallQueue::HasRoom has_room = [this](CallClass kind, PoolIndex home) {
+    const PoolIndex index = route(home);
+    return pool_[index].takes(kind >= CallClass::awaited_event) &&
+           limits_.has_room(kind, index, channel_.stream_limit(index));
+  };
+  while (Call* call = queue_.pop(has_room)) {
+    // The server may have been loaded again since the call was queued.
+    if (status_.hooks.contains(call->hook)) {
+      send(*call, now);
+    } else if (const Call unwanted = queue_.finish(call->id); unwanted.done) {
+      unwanted.done(ReturnedValue(), now);
     }
-    if (is_event(call->hook)) {
-      call->deadline = now.mono + status_.settings.timeout;
-      ++running_events_;
-    }
-    if (status_.version == Version::v1) call->request += call->v1_fields;
-    const CallId id = call->id;
-    channel_.call(id, path_of(*status_.version, call->hook), call->request,
-                  std::max(call->deadline - now.mono, Duration(1)));
-    running_.emplace(id, *std::move(call));
   }
 }
 
+void HookServer::send(Call& call, Now now) {
+  call.sent_on = route(call.home);
+  call.sent_at = now.mono;
+  call.probed_at.reset();
+  limits_.began(call);
+  running_.emplace(call.id, &call);
+  const Version version = pool_[call.sent_on].version();
+  const std::string amended =
+      version == Version::v1 && !call.v1_fields.empty() ? call.request + call.v1_fields : std::string();
+  channel_.call(call.sent_on, call.id, path_of(version, call.hook), amended.empty() ? call.request : amended,
+                status_.settings.timeout);
+}
+
+/// Messages fail through the queue: an earlier one of their client may still run on a closing connection.
+void HookServer::reject_queued(Now now) {
+  queue_.overtake(TimePoint::max(), now.mono);
+  while (const Call* call =
+             queue_.pop([](CallClass kind, PoolIndex) { return kind < CallClass::awaited_event; }))
+    finish(queue_.finish(call->id), fail(Errc::unreachable, status_.trouble), now);
+}
+
+// ---------------------------------------------------------------- responses
+
 void HookServer::responded(CallId id, const Result<std::string_view>& response, Now now) {
-  if (id == provider_call_) return handle_loaded(response, now);
-  const auto found = running_.extract(id);
-  if (!found) return;
-  Call& call = found.mapped();
-  if (is_event(call.hook)) --running_events_;
-  queue_.release(call.order_key);
-  timeouts_ = !response && response.error().code == Errc::timed_out ? timeouts_ + 1 : 0;
-  if (timeouts_ >= timeouts_max && state_ == State::loaded) {
-    channel_.renew();
-    disconnected();
-  }
-  if (!response && response.error().code == Errc::refused && ++call.attempts < call_attempts_max) {
-    queue_.push(std::move(call));
-  } else {
-    finish(call, response, now);
+  if (const auto found = running_.extract(id)) {
+    Call& call = *found.mapped();
+    // Some servers and proxies reset a call at its deadline.
+    const bool timed_out = !response && response.error().code == Errc::unreachable &&
+                           call.sent_at > closed_at_ &&
+                           now.mono - call.sent_at >= status_.settings.timeout * 9 / 10;
+    timed_out ? end_attempt(call, no_response(status_.settings), now) : end_attempt(call, response, now);
+  } else if (const auto loading = std::ranges::find(pool_, id, &Subchannel::provider_call);
+             loading != pool_.end()) {
+    handle_loaded(*loading, response, now);
   }
   send_queued(now);
+}
+
+void HookServer::end_attempt(Call& call, const Result<std::string_view>& response, Now now) {
+  limits_.ended(call, now.mono);
+  pool_[call.sent_on].observe(response);
+  if (response || response.error().code == Errc::io) {
+    responded_at_ = times_[call.hook].responded_at = now.mono;
+  } else if (response.error().code == Errc::timed_out) {
+    times_[call.hook].timed_out_at = now.mono;
+  }
+  if (response || !retry(call, response.error().code, now)) finish(queue_.finish(call.id), response, now);
+}
+
+bool HookServer::retry(Call& call, Errc error, Now now) {
+  if (error == Errc::refused) {
+    ++call.refusals <= prompt_retries_max ? queue_.put_back(call) : backing_off_.push_back(&call);
+    return true;
+  }
+  // Events are sent at most once.
+  if (error != Errc::unreachable || is_event(call.hook) || ++call.interruptions >= attempts_max) return false;
+  // An access call gets no more time, because request_failed_action must apply before auth.timeout does.
+  if (call.kind != CallClass::access) call.waiting_since = now.mono;
+  backing_off_.push_back(&call);
+  return true;
 }
 
 void HookServer::finish(const Call& call, const Result<std::string_view>& response, Now now) {
@@ -172,27 +190,56 @@ void HookServer::finish(const Call& call, const Result<std::string_view>& respon
   if (call.done) call.done(value, now);
 }
 
-void HookServer::expire(Now now) {
-  // Queued calls are taken first, or they would be sent as the running ones make room.
-  std::vector<Call> unsent;
-  while (auto call = queue_.pop_expired(now.mono)) unsent.push_back(*std::move(call));
+// ---------------------------------------------------------------- time
+
+void HookServer::expire_queued(Now now) {
+  const TimePoint limit = now.mono - status_.settings.timeout;
+  for (const Hook hook : {Hook::client_authenticate, Hook::client_authorize, Hook::message_publish}) {
+    const HookTimes times = times_[hook];
+    const bool hangs = times.responded_at <= limit && times.timed_out_at > limit;
+    if (responded_at_ > limit && !hangs) continue;
+    for (const CallId id : queue_.pop_waiting(hook, limit))
+      finish(queue_.finish(id), no_response(status_.settings), now);
+  }
+}
+
+/// A ping at half of the timeout tells a dead connection from a slow handler by the time that it ends.
+void HookServer::watch_running(Now now) {
+  const Duration timeout = status_.settings.timeout;
   std::vector<CallId> late;
   for (const auto& [id, call] : running_) {
-    if (call.deadline <= now.mono) late.push_back(id);
+    const Duration age = now.mono - call->sent_at;
+    if (age >= timeout) {
+      const bool is_dead =
+          call->probed_at && now.mono - *call->probed_at >= timeout / 4 && channel_.close_if_silent(id);
+      if (is_dead) closed_at_ = now.mono;
+      if (!is_dead) late.push_back(id);
+    } else if (age >= timeout / 2 && !call->probed_at) {
+      call->probed_at = now.mono;
+      channel_.probe(id);
+    }
   }
-  if (state_ == State::loading && load_deadline_ <= now.mono) late.push_back(provider_call_);
+  for (const Subchannel& subchannel : pool_) {
+    if (subchannel.is_late(now.mono)) late.push_back(subchannel.provider_call());
+  }
   for (const CallId id : late) {
     channel_.cancel(id);
     responded(id, no_response(status_.settings), now);
   }
-  for (const Call& call : unsent) finish(call, no_response(status_.settings), now);
 }
 
 void HookServer::tick(Now now) {
-  expire(now);
-  if (state_ == State::disconnected && load_at_ <= now.mono) load(Version::v2, now);
+  for (const Call* call : std::exchange(backing_off_, {})) queue_.put_back(*call);
+  queue_.overtake(now.mono, now.mono);
+  // Queued calls come first, or they would be sent as the running ones make room.
+  expire_queued(now);
+  watch_running(now);
+  for (Subchannel& subchannel : pool_) {
+    if (!stopped_) subchannel.load_if_due(now);
+  }
+  send_queued(now);
   meter_.tick(now.mono);
-  if (status_.up) status_.trouble = meter_.trouble(now.mono);
+  update_health(now);
 }
 
 }  // namespace meshmq::exhook

@@ -1,38 +1,37 @@
 #pragma once
-// The client of one hook server, without I/O: loading, timeouts and limits.
+// The client of one hook server, without I/O: sending, timeouts and retries.
 
-#include <cstddef>
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "exhook/call_limits.hpp"
 #include "exhook/call_meter.hpp"
 #include "exhook/call_queue.hpp"
-#include "exhook/requests.hpp"
+#include "exhook/subchannel.hpp"
 
 namespace meshmq::exhook {
 
-/// Each new connection begins with OnProviderLoaded, because the server may have restarted with other hooks.
-/// That call is also the health check: from its failure to its success, calls fail at once and events are
-/// buffered. Thread rule: one owner.
+/// A call's timeout begins when it is sent. Until then it fails only if the server, or its handler of that
+/// hook, is silent. While all subchannels are down, calls fail at once and events are buffered. Thread rule:
+/// one owner.
 class HookServer {
  public:
-  static constexpr std::size_t running_max = 1024;
-  /// Events leave the other places to the calls that clients wait for.
-  static constexpr std::size_t running_events_max = 128;
-  /// After so many timeouts without a response between them, the connection is replaced.
-  static constexpr int timeouts_max = 5;
+  /// Of a call that the server may have seen.
+  static constexpr int attempts_max = 5;
 
   HookServer(ServerSettings settings, const Requests& requests, Channel& channel, Logger log);
   HookServer(const HookServer&) = delete;
   HookServer& operator=(const HookServer&) = delete;
 
-  /// `call.done` is called exactly once, possibly before this returns. It must not use this server.
+  /// `call.done` is called exactly once, possibly before this returns. It must not submit to this server.
   void submit(Call call, Now now);
   void count_dropped(Hook hook, std::uint64_t count, Now now) { meter_.dropped(hook, count, now.mono); }
+  void count_unchecked(Now now) { meter_.unchecked(now.mono); }
   void responded(CallId id, const Result<std::string_view>& response, Now now);
-  /// The connection has ended, or accepts no more calls.
-  void disconnected();
+  /// The connection has ended, or accepts no more calls. `graceful`: by GOAWAY.
+  void disconnected(PoolIndex index, bool graceful) { pool_[index].disconnected(graceful); }
   void tick(Now now);
   /// Sends OnProviderUnloaded, and nothing after it.
   void unload();
@@ -42,32 +41,40 @@ class HookServer {
   const ServerStatus& status() const { return status_; }
 
  private:
-  enum class State : std::uint8_t { disconnected, loading, loaded, unloading, stopped };
+  struct HookTimes {
+    TimePoint responded_at{};
+    TimePoint timed_out_at{};
+  };
 
-  void load(Version version, Now now);
-  void handle_loaded(const Result<std::string_view>& response, Now now);
-  void handle_load_failure(const std::string& why, Now now);
-  void reject(const Call& call, Now now);
+  void handle_loaded(Subchannel& subchannel, const Result<std::string_view>& response, Now now);
+  void update_health(Now now);
+  bool is_down() const { return !status_.up && status_.is_known(); }
+  /// The next subchannel from `home` on that is not down.
+  PoolIndex route(PoolIndex home) const;
   void send_queued(Now now);
+  void send(Call& call, Now now);
+  void reject_queued(Now now);
+  void end_attempt(Call& call, const Result<std::string_view>& response, Now now);
+  /// False: the error is final.
+  bool retry(Call& call, Errc error, Now now);
   void finish(const Call& call, const Result<std::string_view>& response, Now now);
-  void expire(Now now);
+  void expire_queued(Now now);
+  void watch_running(Now now);
 
-  const Requests& requests_;
   Channel& channel_;
   const Logger log_;
   ServerStatus status_;
   CallMeter meter_{status_, log_};
+  CallLimits limits_{status_.settings};
   CallQueue queue_;
-  std::map<CallId, Call> running_;
-  std::size_t running_events_ = 0;
+  std::vector<Subchannel> pool_;
+  std::map<CallId, Call*> running_;
+  std::vector<Call*> backing_off_;  ///< until the next tick
   CallId last_id_ = 0;
-  int timeouts_ = 0;
-
-  State state_ = State::disconnected;
-  CallId provider_call_ = 0;  ///< OnProviderLoaded or OnProviderUnloaded; 0: none is running
-  Version tried_version_ = Version::v2;
-  TimePoint load_deadline_{};
-  TimePoint load_at_{};
+  std::map<Hook, HookTimes> times_;
+  TimePoint responded_at_{};
+  TimePoint closed_at_{};  ///< a silent connection
+  bool stopped_ = false;
 };
 
 }  // namespace meshmq::exhook

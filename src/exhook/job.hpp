@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/time.hpp"
 #include "exhook/hook.hpp"
 #include "mqtt/message.hpp"
 
@@ -16,15 +17,18 @@ namespace meshmq::exhook {
 struct Job {
   Hook hook = Hook::client_connect;
   std::uint64_t token = 0;  ///< returned in the Outcome; events have none
-  /// Jobs with the same key reach a server one at a time and in order. Empty: no order.
+  /// Jobs with the same key share a connection, and keep their order: see CallQueue. Empty: no order.
   std::string order_key{};
   /// The encoded fields that are the same for all servers. Of message.publish: the message's headers.
   std::string request{};
-  std::string v1_fields{};     ///< override those of `request` in version 1
-  std::string topic{};         ///< of an event about a message
-  mqtt::MessagePtr message{};  ///< of message.publish
-  bool result = false;         ///< what the first server is told about access
-  bool is_garbled = false;     ///< a credential is not UTF-8, so the request does not have it exactly
+  std::string v1_fields{};        ///< override those of `request` in version 1
+  std::string topic{};            ///< of an event about a message
+  mqtt::MessagePtr message{};     ///< of message.publish
+  bool result = false;            ///< what the first server is told about access
+  bool is_garbled = false;        ///< a credential is not UTF-8, so the request does not have it exactly
+  bool allows_anonymous = false;  ///< of client.authenticate: the setting of the client's zone
+  bool is_will = false;           ///< it is published even if a server fails
+  TimePoint overtakes_at{};       ///< of an access job: when it stops waiting for its client's events
 
   std::size_t footprint() const { return sizeof(Job) + order_key.size() + request.size(); }
 };

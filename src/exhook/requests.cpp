@@ -210,6 +210,7 @@ std::string Requests::filters_request(const mqtt::Event& event) const {
 
 Job Requests::authenticate(const mqtt::EventClient& client, std::string_view password) const {
   return {.hook = Hook::client_authenticate,
+          .order_key = std::string(client.client_id),
           .request = Writer().bytes(1, client_info(client, false, password)).bytes(3, meta_).take(),
           .is_garbled = !has_exact_names(client) || !protobuf::is_utf8(password)};
 }
@@ -217,7 +218,10 @@ Job Requests::authenticate(const mqtt::EventClient& client, std::string_view pas
 Job Requests::authorize(const mqtt::EventClient& client, bool subscribes, std::string_view topic) const {
   Writer out;
   out.bytes(1, client_info(client, false)).varint(2, subscribes).text(3, topic).bytes(5, meta_);
-  return {.hook = Hook::client_authorize, .request = out.take(), .is_garbled = !has_exact_names(client)};
+  return {.hook = Hook::client_authorize,
+          .order_key = std::string(client.client_id),
+          .request = out.take(),
+          .is_garbled = !has_exact_names(client)};
 }
 
 Job Requests::publish(const mqtt::EventClient& client, mqtt::MessagePtr message) {

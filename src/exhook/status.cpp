@@ -19,6 +19,7 @@ HookCounters ServerStatus::total() const {
     sum.succeeded += one.succeeded;
     sum.failed += one.failed;
     sum.dropped += one.dropped;
+    sum.unchecked += one.unchecked;
     sum.rate += one.rate;
     sum.max_rate += one.max_rate;
   }

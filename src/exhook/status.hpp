@@ -19,8 +19,9 @@ using Registration = std::map<Hook, std::vector<std::string>>;
 struct HookCounters {
   std::uint64_t succeeded = 0;
   std::uint64_t failed = 0;
-  std::uint64_t dropped = 0;  ///< events that found no room
-  std::uint64_t rate = 0;     ///< calls in the last second
+  std::uint64_t dropped = 0;    ///< events that found no room
+  std::uint64_t unchecked = 0;  ///< messages that went on although their call had failed
+  std::uint64_t rate = 0;       ///< calls in the last second
   std::uint64_t max_rate = 0;
 };
 
@@ -28,7 +29,7 @@ struct ServerStatus {
   ServerSettings settings{};
   std::optional<Version> version{};  ///< not set: the server has never loaded
   Registration hooks{};              ///< an outage does not change them
-  std::uint64_t changes = 0;         ///< counts loads and outages
+  std::uint64_t changes = 0;         ///< counts outages, recoveries and new registrations
   bool up = false;
   std::string trouble{};  ///< for the alarm; empty: none
   std::map<Hook, HookCounters> counters{};

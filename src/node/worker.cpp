@@ -53,6 +53,16 @@ struct Worker::Parts {
   void handle(const MemoryChanged& m, Now) { broker.set_memory_use(m.use); }
   void handle(WatchesChanged& m, Now) { broker.observation().watch(std::move(m.traces), *m.topics); }
 
+  void handle(const PublishRequest& m, Now) {
+    if (warned_of_sender || m.system || m.origin != broker::Origin::api || !m.message->publisher().empty())
+      return;
+    warned_of_sender = hooks.intercepts(m.message->topic()) || integration.has_rule_for(m.message->topic());
+    if (warned_of_sender)
+      context.log.warning(
+          "hooks and rules see no sender for API messages without a clientid. For the sender of EMQX 5, set "
+          "management.publish_sender = http_api");
+  }
+
   bool wills_have_arrived() {
     return routing.links().settled() && hooks.settled() &&
            (!broker.publishing().has_unsettled_records() || broker.journal().stuck());
@@ -72,6 +82,7 @@ struct Worker::Parts {
   WorkerQuotas quotas{context};
   WorkerReports reports{context, routing};
   broker::Broker broker;
+  bool warned_of_sender = false;
 };
 
 Worker::Worker(const Config& config, WorkerIndex self, std::uint64_t incarnation,

@@ -7,6 +7,7 @@
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <utility>
+#include <vector>
 
 #include "tls/ciphers.hpp"
 #include "tls/context.hpp"
@@ -66,8 +67,8 @@ class BrokerSocket::State : public std::enable_shared_from_this<State> {
         dial_.address.host, std::to_string(dial_.address.port), Tcp::resolver::numeric_service,
         [self = shared_from_this()](Code error, const Tcp::resolver::results_type& found) {
           if (error) return self->fail(error);
-          self->endpoints_ = found;
-          self->connect(found.begin(), boost::asio::error::host_not_found);
+          self->set_endpoints(found);
+          self->connect(self->endpoints_.begin(), boost::asio::error::host_not_found);
         });
   }
 
@@ -98,12 +99,20 @@ class BrokerSocket::State : public std::enable_shared_from_this<State> {
  private:
   using Tcp = boost::asio::ip::tcp;
   using Code = boost::system::error_code;
-  using Endpoint = Tcp::resolver::results_type::const_iterator;
+  using Endpoint = std::vector<Tcp::endpoint>::const_iterator;
+
+  void set_endpoints(const Tcp::resolver::results_type& found) {
+    for (const auto& entry : found) endpoints_.push_back(entry.endpoint());
+    if (dial_.first_address == 0 || endpoints_.empty()) return;
+    // Name servers shuffle their answers.
+    std::sort(endpoints_.begin(), endpoints_.end());
+    const auto first = static_cast<std::ptrdiff_t>(dial_.first_address % endpoints_.size());
+    std::rotate(endpoints_.begin(), endpoints_.begin() + first, endpoints_.end());
+  }
 
   void connect(const Endpoint& endpoint, Code last_error) {
     if (ended_ || endpoint == endpoints_.end()) return fail(last_error);
-    if (const Code error = open_socket(endpoint->endpoint().protocol()))
-      return connect(std::next(endpoint), error);
+    if (const Code error = open_socket(endpoint->protocol())) return connect(std::next(endpoint), error);
     // A silent address must leave time for the name's other ones.
     if (std::next(endpoint) != endpoints_.end()) {
       timer_.expires_after(std::chrono::seconds(3));
@@ -111,7 +120,7 @@ class BrokerSocket::State : public std::enable_shared_from_this<State> {
         if (!cancelled && !self->tls_ && !self->open_) self->socket_.cancel(cancelled);
       });
     }
-    socket_.async_connect(endpoint->endpoint(), [self = shared_from_this(), endpoint](Code error) {
+    socket_.async_connect(*endpoint, [self = shared_from_this(), endpoint](Code error) {
       self->timer_.cancel();
       if (error || self->ended_) return self->connect(std::next(endpoint), error);
       self->dial_.tls ? self->handshake(*self->dial_.tls) : self->opened();
@@ -208,7 +217,7 @@ class BrokerSocket::State : public std::enable_shared_from_this<State> {
   BrokerDial dial_;
   Callbacks callbacks_;
   Tcp::resolver resolver_;
-  Tcp::resolver::results_type endpoints_;
+  std::vector<Tcp::endpoint> endpoints_;
   Tcp::socket socket_;
   boost::asio::steady_timer timer_;
   std::shared_ptr<const tls::Context> context_;

@@ -34,6 +34,9 @@ struct BrokerDial {
   bool keepalive = false;
   int receive_buffer = 0;  ///< 0: the system's default
   int send_buffer = 0;
+  /// Which of the host's sorted addresses is tried first, modulo their number. 0: the resolver's order
+  /// applies.
+  std::size_t first_address = 0;
 };
 
 /// Callbacks come from the loop, and none comes after `failed` or the end of this object.

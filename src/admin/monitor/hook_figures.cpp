@@ -10,6 +10,7 @@ Json hook_metrics_json(const exhook::HookCounters& counters) {
   return Json::object({{"succeed", counters.succeeded},
                        {"failed", counters.failed},
                        {"dropped", counters.dropped},
+                       {"unchecked", counters.unchecked},
                        {"rate", counters.rate},
                        {"max_rate", counters.max_rate}});
 }
@@ -29,6 +30,8 @@ Counters hook_counters(const exhook::Status& servers) {
       counters.emplace_back(prefix + "succeed", counted.succeeded);
       counters.emplace_back(prefix + "failed", counted.failed);
       counters.emplace_back(prefix + "dropped", counted.dropped);
+      if (hook == exhook::Hook::message_publish)
+        counters.emplace_back(prefix + "unchecked", counted.unchecked);
     }
   }
   return counters;

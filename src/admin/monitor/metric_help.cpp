@@ -90,6 +90,11 @@ constexpr MetricHelp counter_texts[] = {
     {"session.resumed", "Sessions resumed by a reconnecting client"},
     {"session.takeovered", "Sessions taken over by another connection or node"},
     {"session.terminated", "Sessions that ended at disconnect or expired"},
+    {"sparkplug.births.dropped",
+     "Sparkplug births that were malformed, too large, or evicted from the full table"},
+    {"sparkplug.births.received", "Sparkplug NBIRTH and DBIRTH messages that this node has read"},
+    {"sparkplug.metrics.unresolved", "Sparkplug metrics whose name or integer type no birth declares"},
+    {"sparkplug.rebirths.requested", "Rebirth requests sent to Sparkplug edge nodes"},
     {"subscriptions.exclusive.lost",
      "Exclusive subscriptions revoked because another client held them first"},
 };
@@ -107,6 +112,7 @@ constexpr MetricHelp hook_counter_texts[] = {
     {"succeed", "Calls that the hook server answered"},
     {"failed", "Calls that failed, timed out or had an invalid response"},
     {"dropped", "Events that were not sent because their buffer was full"},
+    {"unchecked", "Messages that were passed on although their call had failed"},
 };
 
 /// The last part of `auth.<backend>.*`.

@@ -137,6 +137,14 @@ void add_web_hook_counters(const node::Integration& integration, Counters& count
   counters.insert(counters.end(), sums.begin(), sums.end());
 }
 
+void add_sparkplug_counters(const node::SparkplugCounters& counted, Counters& counters) {
+  if (counted == node::SparkplugCounters()) return;
+  counters.emplace_back("sparkplug.births.dropped", counted.births_dropped);
+  counters.emplace_back("sparkplug.births.received", counted.births);
+  counters.emplace_back("sparkplug.metrics.unresolved", counted.unresolved);
+  counters.emplace_back("sparkplug.rebirths.requested", counted.rebirth_requests);
+}
+
 }  // namespace
 
 Counters metrics_of(const std::vector<node::QueryReply>& replies) {
@@ -165,6 +173,7 @@ Counters metrics_of(Context& context, const std::vector<node::QueryReply>& repli
       counters.emplace_back("auth." + member.name + "." + name, value);
   }
   for (auto& counter : hook_counters(context.hook_servers)) counters.push_back(std::move(counter));
+  add_sparkplug_counters(integration_of(context).sparkplug_counters(), counters);
   add_web_hook_counters(integration_of(context), counters);
   return counters;
 }

@@ -57,10 +57,12 @@ Checked<mqtt::MessagePtr> make_message(node::Control& control, const MessageRequ
   if (!mqtt::is_valid_utf8(request.publisher.str())) return must_be("clientid", expected_mqtt_text);
   const auto properties = requested_properties(request);
   if (!properties) return tl::unexpected(properties.error());
+  std::string_view sender = request.publisher.str();
+  if (sender.empty()) sender = control.access().config().api_sender;
   return mqtt::Message::make({.topic = request.topic,
                               .payload = request.payload,
                               .properties = *properties,
-                              .publisher = request.publisher.str(),
+                              .publisher = sender,
                               .qos = request.qos,
                               .retain = request.retain,
                               .expiry_s = request.expiry_s,

@@ -30,7 +30,8 @@ class HookPort {
   /// Whether a server must see a message before it is published.
   virtual bool intercepts(std::string_view topic) const = 0;
   /// Always answered, by Hooking::answered(). Without a client ID, the message waits behind no other.
-  virtual void ask(std::uint64_t token, const mqtt::EventClient& publisher, mqtt::MessagePtr message) = 0;
+  virtual void ask(std::uint64_t token, const mqtt::EventClient& publisher, mqtt::MessagePtr message,
+                   bool is_will) = 0;
   virtual HookExplanation explain(std::string_view topic) const = 0;
 };
 

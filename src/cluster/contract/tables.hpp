@@ -42,6 +42,7 @@ enum class SharedTable : std::uint8_t {
   integration = 18,
   acl_lists = 19,
   queues = 24,
+  sparkplug_births = 29,
 };
 
 /// How a table is described to operators.
@@ -81,6 +82,7 @@ inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
     {SharedTable::mock_salt_keys, "keys of mock SCRAM salts"},
     {SharedTable::integration, "SQL rules and resources"},
     {SharedTable::queues, "queues"},
+    {SharedTable::sparkplug_births, "Sparkplug births"},
     {SharedTable::acl_lists, "ACL lists", true},
 });
 

@@ -56,10 +56,12 @@ inline constexpr std::uint64_t feature_identity = 1048576;
 inline constexpr std::uint64_t feature_handover = 4096;
 /// Wills and delayed messages may carry the attributes of their client.
 inline constexpr std::uint64_t feature_client_attributes = 1U << 23;
+/// The node writes the Sparkplug births that it sees to their shared table.
+inline constexpr std::uint64_t feature_births = 1U << 29;
 inline constexpr std::uint64_t features =
     feature_client_attributes | feature_handover | feature_acl_lists | feature_rules | feature_profile |
     feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies | feature_resume |
-    feature_queues | feature_identity | feature_free_space;
+    feature_queues | feature_identity | feature_free_space | feature_births;
 
 /// The first frame from each side.
 struct Hello {

@@ -21,8 +21,7 @@ void translate_hook_server(Translator& t, const Place& server, std::size_t order
   t.set(prefix + "order", std::to_string(order), server);
   t.copy_each(server, prefix,
               "request_timeout failed_action>request_failed_action auto_reconnect socket_options.keepalive "
-              "socket_options.nodelay socket_options.recbuf socket_options.sndbuf");
-  t.ignore(server, "pool_size=8");
+              "socket_options.nodelay socket_options.recbuf socket_options.sndbuf pool_size");
   if (url.starts_with("https:")) return translate_client_tls(t, server["ssl"], prefix + "ssl.");
   if (t.flag(server["ssl.enable"], false))
     t.warn(server["ssl"], "ignored, as in EMQX 5: the url selects TLS");

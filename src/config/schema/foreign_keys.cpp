@@ -22,7 +22,6 @@ constexpr ForeignKey foreign_table[] = {
     {"node.dist_net_ticktime", R::not_here},
     {"node.dist_use_interface", R::not_yet, "0.0.0.0", true},
     {"rpc.**", R::not_here},
-    {"exhook.pool_size", R::not_here},
 
     // ---- cluster
     {"cluster.mcast.buffer", R::not_here},

@@ -30,7 +30,11 @@ void hook_failure_action(Target& t, const Value& v) {
 void hook_priority(Target& t, const Value& v) {
   assign(t.config.hooks.priority, v);
 }
+void hook_rule_messages(Target& t, const Value& v) {
+  assign(t.config.node.rules.pass_hooks, v);
+}
 
+constexpr Range hook_pool = {1, 1024};
 constexpr Range hook_time = {1, 3'600'000};
 constexpr Range hook_buffer = {0, 1 << 30};
 
@@ -59,6 +63,16 @@ constexpr Key hook_table[] = {
      "Interval between attempts to load a hook server, at most 1s whatever is set; false: a server that is "
      "down at the start is given up",
      hook_field<&HookServer::auto_reconnect>},
+    {"exhook.pool_size", Type::integer, restart, "1",
+     "Number of connections from each node to a hook server; the calls of one client share a connection",
+     hook_field<&HookServer::pool_size>, hook_pool},
+    {"exhook.rule_and_bridge_messages", Type::flag, restart, "off",
+     "Also call the hook message.publish for messages that rules republish and that bridges receive",
+     hook_rule_messages},
+    {"exhook.v1_anonymous_result", Type::flag, restart, "off",
+     "Send allow_anonymous instead of false as the `result` of client.authenticate to version 1 servers, as "
+     "EMQ X 4.3 does",
+     hook_field<&HookServer::v1_anonymous_result>},
     {"exhook.hook_priority",
      Type::integer,
      restart,
@@ -94,6 +108,8 @@ constexpr Key hook_table[] = {
      "ignore refuse"},
     {"exhook.server.*.auto_reconnect", Type::duration_or_false, restart, "",
      "Overrides exhook.auto_reconnect for this server", hook_field<&HookServer::auto_reconnect>},
+    {"exhook.server.*.pool_size", Type::integer, restart, "", "Overrides exhook.pool_size for this server",
+     hook_field<&HookServer::pool_size>, hook_pool},
     {"exhook.server.*.ssl.cacertfile", Type::text, restart, "",
      "CA certificates (PEM) for verifying the hook server; if unset, the system trust store is used",
      hook_field<&HookServer::cacertfile>},

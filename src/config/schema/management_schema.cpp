@@ -7,6 +7,10 @@ namespace meshmq::config {
 
 namespace {
 
+void set_api_sender(Target& t, const Value& v) {
+  t.config.node.api_sender = v.text == "none" ? "" : v.text;
+}
+
 template <auto Field>
 void set_management(Target& t, const Value& v) {
   assign(t.config.management.*Field, v);
@@ -146,6 +150,14 @@ constexpr Key management_table[] = {
      "Lifetime of a dashboard login token",
      set_management<&Management::token_lifetime>,
      {1000, INT64_MAX}},
+    {"management.publish_sender",
+     Type::word,
+     at_once,
+     "none",
+     "Sender that rules and hooks see for an API message without a clientid; EMQX 5 uses http_api",
+     set_api_sender,
+     {},
+     "none http_api"},
     {"management.max_row_limit",
      Type::integer,
      at_once,

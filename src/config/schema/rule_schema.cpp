@@ -9,8 +9,9 @@ namespace meshmq::config {
 
 namespace {
 
-void rules_ignore_sys(Target& t, const Value& v) {
-  assign(t.config.node.rules.ignore_sys, v);
+template <auto Field>
+void rule_engine_field(Target& t, const Value& v) {
+  assign(t.config.node.rules.*Field, v);
 }
 
 void ignored_forwards(Target& t, const Value& v) {
@@ -21,7 +22,17 @@ void ignored_forwards(Target& t, const Value& v) {
 
 constexpr Key rule_table[] = {
     {"rule_engine.ignore_sys_message", Type::flag, at_once, "on", "Do not run rules for messages under $SYS",
-     rules_ignore_sys},
+     rule_engine_field<&node::RuleSettings::ignore_sys>},
+    {"rule_engine.sparkplug_rebirth", Type::flag, at_once, "off",
+     "Send a rebirth request to a Sparkplug edge node whose metrics a rule cannot resolve",
+     rule_engine_field<&node::RuleSettings::request_rebirths>},
+    {"rule_engine.sparkplug_max_bytes",
+     Type::bytes,
+     at_once,
+     "64MB",
+     "Maximum total size of the Sparkplug births that the cluster stores",
+     rule_engine_field<&node::RuleSettings::birth_bytes_max>,
+     {1024, INT64_MAX}},
     {"rule_engine.ignore_forwards_of", Type::text, at_once, "none",
      "Comma-separated, percent-encoded IDs of bridge resources that send only what rules give them, whatever "
      "their `forwards`",

@@ -11,6 +11,7 @@
 #include "base/large_block_cache.hpp"
 #include "net/io/clock.hpp"
 #include "net/loop/shared_thread.hpp"
+#include "node/hooks/worker_hooks.hpp"
 
 namespace meshmq::net {
 
@@ -244,6 +245,8 @@ void WorkerLoop::end_turn() {
 
 /// Other threads and nodes first: they work while this one writes to its clients.
 void WorkerLoop::hand_on() {
+  // A client's events must reach the hook thread before its access requests, which pass the control thread.
+  if (!to_control_.empty()) worker_->hooks().end_of_turn();
   send_mail();
   worker_->end_of_turn(now_);
   send_mail();

@@ -60,7 +60,10 @@ struct CookieMask {
 };
 
 struct RuleSettings {
-  bool ignore_sys = true;  ///< rule_engine.ignore_sys_message
+  bool ignore_sys = true;                          ///< rule_engine.ignore_sys_message
+  bool pass_hooks = false;                         ///< exhook.rule_and_bridge_messages
+  bool request_rebirths = false;                   ///< rule_engine.sparkplug_rebirth
+  std::size_t birth_bytes_max = 64 * 1024 * 1024;  ///< rule_engine.sparkplug_max_bytes
   /// For the kv_store functions; it must be safe for all workers. nullptr: each worker has its own.
   std::shared_ptr<rule::KvStore> store{};
   std::map<std::string, std::string, std::less<>> variables{};  ///< the EMQXVAR_ variables, for getenv()
@@ -124,6 +127,8 @@ struct Config {
   std::uint64_t session_store_max = 0;  ///< node.session_store_max, in bytes; 0 = no limit
   /// cluster.disk_stall_timeout; 0: a node never gives its sessions up
   Duration disk_stall_timeout = std::chrono::seconds(30);
+
+  std::string api_sender{};  ///< management.publish_sender; empty: none
 
   RuleSettings rules;
   std::map<std::string, broker::QueueDefinition, std::less<>> queues;  ///< queue.<name>.*

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "exhook/hook_server.hpp"
+#include "exhook/call_limits.hpp"
 #include "node/access/auth_member.hpp"
 
 namespace meshmq::node {
@@ -20,13 +20,12 @@ AuthTraits HookBackend::traits() const {
   AuthTraits traits{.name = std::string(hook_member),
                     .questions = {{AuthQuestion::About::connect, {"OnClientAuthenticate", "cuaepmCdP"}},
                                   {AuthQuestion::About::topic, {"OnClientAuthorize", "cuaepmCdzot"}}},
-                    .parallel = exhook::HookServer::running_max / 2,
+                    .parallel = exhook::CallLimits::access_max,
+                    // The dispatcher always answers, and its timeouts apply request_failed_action.
+                    .timeout = std::chrono::hours(24),
                     .takes_missing_values = true};
-  // The servers' own timeouts must come first, because they apply request_failed_action.
-  for (const exhook::ServerStatus& server : status_) {
-    traits.timeout += server.settings.timeout;
+  for (const exhook::ServerStatus& server : status_)
     traits.server.append(traits.server.empty() ? "" : ", ").append(server.settings.url);
-  }
   return traits;
 }
 
@@ -49,11 +48,25 @@ std::optional<AuthAnswer> HookBackend::ask(AuthQuestionId id, const AuthQuestion
       connects ? requests_.authenticate(client, question.password.value_or(""))
                : requests_.authorize(client, question.action == broker::AclAction::subscribe, question.topic);
   job.token = id.value;
-  job.result = !connects && zones_.in_any_zone([&](const broker::Config& zone) {
+  job.result = !connects && config_.broker.in_any_zone([&](const broker::Config& zone) {
     return zone.acl_nomatch_allow && zone.configured_zone() == question.zone;
   });
+  const auto zone_has = [&](bool anonymous) {
+    return config_.broker.in_any_zone([&](const broker::Config& zone) {
+      return zone.allow_anonymous == anonymous && zone.configured_zone() == question.zone;
+    });
+  };
+  job.allows_anonymous = connects && zone_has(true) && !zone_has(false);
+  job.overtakes_at = question.since + order_wait();
   send_(std::move(job));
   return std::nullopt;
+}
+
+/// The wait for the client's events must leave the calls themselves enough of auth.timeout.
+Duration HookBackend::order_wait() const {
+  Duration spare = config_.auth_timeout;
+  for (const exhook::ServerStatus& server : status_) spare -= server.settings.timeout;
+  return std::min<Duration>(std::max(spare / 2, config_.auth_timeout / 10), std::chrono::seconds(2));
 }
 
 AuthAnswer HookBackend::answer_of(const exhook::Outcome& outcome) {

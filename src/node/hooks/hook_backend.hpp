@@ -4,10 +4,10 @@
 #include <functional>
 #include <utility>
 
-#include "broker/contract/config.hpp"
 #include "exhook/requests.hpp"
 #include "exhook/status.hpp"
 #include "node/access/auth_backend.hpp"
+#include "node/contract/config.hpp"
 
 namespace meshmq::node {
 
@@ -20,9 +20,9 @@ class HookBackend final : public AuthBackend {
   /// Passes a job to the exhook::Dispatcher. Its token is the AuthQuestionId.
   using Send = std::function<void(exhook::Job)>;
 
-  /// The owner keeps `status` and `zones` current.
-  HookBackend(exhook::BrokerInfo broker, const exhook::Status& status, const broker::Config& zones, Send send)
-      : requests_(std::move(broker)), status_(status), zones_(zones), send_(std::move(send)) {}
+  /// The owner keeps `status` and `config` current.
+  HookBackend(exhook::BrokerInfo broker, const exhook::Status& status, const Config& config, Send send)
+      : requests_(std::move(broker)), status_(status), config_(config), send_(std::move(send)) {}
 
   AuthTraits traits() const override;
   bool serves(AuthQuestion::About about) const override;
@@ -30,9 +30,11 @@ class HookBackend final : public AuthBackend {
   static AuthAnswer answer_of(const exhook::Outcome& outcome);
 
  private:
+  Duration order_wait() const;
+
   const exhook::Requests requests_;
   const exhook::Status& status_;
-  const broker::Config& zones_;
+  const Config& config_;
   const Send send_;
 };
 

@@ -39,7 +39,7 @@ void WorkerHooks::set_status(exhook::Status status) {
         wanted |= mqtt::mask_of(kind);
     }
   }
-  worker_.broker.hooking().set(*this, wanted);
+  worker_.broker.hooking().set(*this, wanted, worker_.config.rules.pass_hooks);
 }
 
 bool WorkerHooks::is_wanted(exhook::Hook hook, std::string_view topic) const {
@@ -58,8 +58,11 @@ void WorkerHooks::notify(const mqtt::Event& event) {
   event_bytes_ += batch_.jobs.emplace_back(requests_->event(hook, event)).footprint();
 }
 
-void WorkerHooks::ask(std::uint64_t token, const mqtt::EventClient& publisher, mqtt::MessagePtr message) {
-  batch_.jobs.emplace_back(exhook::Requests::publish(publisher, std::move(message))).token = token;
+void WorkerHooks::ask(std::uint64_t token, const mqtt::EventClient& publisher, mqtt::MessagePtr message,
+                      bool is_will) {
+  exhook::Job& job = batch_.jobs.emplace_back(exhook::Requests::publish(publisher, std::move(message)));
+  job.token = token;
+  job.is_will = is_will;
 }
 
 void WorkerHooks::flush() {

@@ -28,13 +28,14 @@ class WorkerHooks final : private broker::HookPort {
   }
   /// False while a stopping node must wait.
   bool settled() const;
-
- private:
-  void notify(const mqtt::Event& event) override;
   bool intercepts(std::string_view topic) const override {
     return is_wanted(exhook::Hook::message_publish, topic);
   }
-  void ask(std::uint64_t token, const mqtt::EventClient& publisher, mqtt::MessagePtr message) override;
+
+ private:
+  void notify(const mqtt::Event& event) override;
+  void ask(std::uint64_t token, const mqtt::EventClient& publisher, mqtt::MessagePtr message,
+           bool is_will) override;
   broker::HookExplanation explain(std::string_view topic) const override;
 
   bool is_wanted(exhook::Hook hook, std::string_view topic) const;

@@ -44,6 +44,7 @@ class Integration {
   // --- counters and states
   virtual RuleCounters counters(std::string_view rule_id) const = 0;
   virtual void reset_counters(std::string_view rule_id) = 0;
+  virtual SparkplugCounters sparkplug_counters() const = 0;
   /// All resources, and the backlogs on this node whose resource no longer exists. Sorted by id.
   virtual std::vector<SinkStatus> sinks(Now now) const = 0;
   /// Erases the records that wait in this node's lanes of the resource.

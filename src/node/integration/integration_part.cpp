@@ -10,10 +10,12 @@
 #include "broker/contract/home_worker.hpp"
 #include "cluster/members/quorum.hpp"
 #include "node/contract/hand_out.hpp"
+#include "node/integration/birth_table.hpp"
 #include "node/integration/definition_table.hpp"
 #include "node/integration/rule_meters.hpp"
 #include "node/integration/sinks.hpp"
 #include "rule/catalog/older_versions.hpp"
+#include "rule/sql/statement.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::node {
@@ -57,6 +59,7 @@ class IntegrationPart::Implementation final : public Integration {
   std::vector<std::string> rules_for(std::string_view topic) const override;
   RuleCounters counters(std::string_view rule_id) const override { return meters_.of(rule_id); }
   void reset_counters(std::string_view rule_id) override { meters_.reset(rule_id); }
+  SparkplugCounters sparkplug_counters() const override { return births_.counters(); }
   std::vector<SinkStatus> sinks(Now now) const override { return sinks_.statuses(now); }
   void discard_backlog(std::string_view resource) override { sinks_.discard_backlog(resource); }
   broker::Backlog dead_letters(std::string_view resource) const override {
@@ -77,7 +80,7 @@ class IntegrationPart::Implementation final : public Integration {
 
   // --- from the workers
   void dispatch(IntegrationReport& report, Now now) {
-    std::visit([&](auto& m) { hand_out(m, now, std::tie(*this, sinks_)); }, report.what);
+    std::visit([&](auto& m) { hand_out(m, now, std::tie(*this, sinks_, births_)); }, report.what);
   }
   void handle(const RulesCounted& m, Now now);
   void handle(const ReceivedDone& m, Now now);
@@ -100,6 +103,7 @@ class IntegrationPart::Implementation final : public Integration {
   DefinitionTable definitions_;
   RuleMeters meters_;
   Sinks sinks_;
+  BirthTable births_{context_};
   PresencePort* presence_ = nullptr;
   std::unordered_map<std::uint64_t, std::function<void(bool)>> receiving_;
   std::uint64_t last_received_ = 0;
@@ -194,6 +198,7 @@ std::vector<std::string> IntegrationPart::Implementation::rules_for(std::string_
 }
 
 void IntegrationPart::Implementation::publish_changes(Now now) {
+  births_.publish_changes();
   definitions_.apply();
   DefinitionTable::Changes changes = definitions_.take_changes();
   if (changes.any) sinks_.definitions_changed();
@@ -260,6 +265,10 @@ void IntegrationPart::Implementation::tick(Now now) {
   if (context_.is_ready()) {
     definitions_.tick(now);
     update_alarms(now);
+    births_.tick(now, [this] {
+      return std::ranges::any_of(definitions_.running(),
+                                 [](const auto& one) { return one.second->statement->reads_births(); });
+    });
   }
   publish_changes(now);
   sinks_.tick(now);

@@ -20,6 +20,10 @@
 #include "rule/contract/record.hpp"
 #include "rule/contract/types.hpp"
 
+namespace meshmq::rule {
+class SparkplugBirth;
+}
+
 namespace meshmq::node {
 
 // ---------------------------------------------------------------- control -> worker
@@ -77,10 +81,23 @@ struct AlarmChanged {
   std::string name;
   std::string text;
 };
+/// See BirthTable.
+struct BirthsChanged {
+  struct Row {
+    std::string key{};
+    std::shared_ptr<const rule::SparkplugBirth> birth{};  ///< nullptr: erased
+    std::uint64_t time = 0;
+    bool seen_here = false;
+  };
+  std::vector<Row> rows{};
+  std::uint64_t complete_since = 0;
+};
+/// Answers BirthsSeen, and follows the BirthsChanged that it has caused.
+struct BirthsStored {};
 
 struct IntegrationCommand {
   std::variant<RulesChanged, SinksChanged, OpenLane, DiscardLane, LaneProgress, Received, RemoteClientEvent,
-               AlarmChanged>
+               AlarmChanged, BirthsChanged, BirthsStored>
       what;
 };
 
@@ -119,9 +136,19 @@ struct PresenceChanged {
 struct ReceivedDone {
   std::vector<std::pair<std::uint64_t, bool>> committed;  ///< by token
 };
+struct BirthsSeen {
+  broker::WorkerIndex worker{};
+  std::vector<std::shared_ptr<const rule::SparkplugBirth>> births{};  ///< oldest first
+};
+struct SparkplugCounted {
+  SparkplugCounters increments{};
+  std::string unresolved_topic{};  ///< an example
+};
 
 struct IntegrationReport {
-  std::variant<RulesCounted, LanesListed, LaneBatch, ReceivedDone, PresenceChanged> what;
+  std::variant<RulesCounted, LanesListed, LaneBatch, ReceivedDone, PresenceChanged, BirthsSeen,
+               SparkplugCounted>
+      what;
 };
 
 }  // namespace meshmq::node

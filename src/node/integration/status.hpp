@@ -35,6 +35,15 @@ struct RuleCounters {
   std::map<std::string, ActionCounters, std::less<>> actions{};  ///< by action id, fallbacks included
 };
 
+struct SparkplugCounters {
+  std::uint64_t unresolved = 0;  ///< metrics
+  std::uint64_t births = 0;
+  std::uint64_t births_dropped = 0;
+  std::uint64_t rebirth_requests = 0;
+
+  friend bool operator==(const SparkplugCounters&, const SparkplugCounters&) = default;
+};
+
 enum class SinkState : std::uint8_t {
   standby,  ///< other nodes run its lanes
   connecting,

@@ -25,6 +25,12 @@ struct WorkerIntegration::Parts {
     rules.change(m);
     worker.broker.observation().set_rules(&rules, rules.wanted_events());
   }
+  void handle(const BirthsChanged& m, Now) {
+    const mqtt::EventMask before = rules.wanted_events();
+    rules.births().change(m);
+    if (rules.wanted_events() != before) worker.broker.observation().set_rules(&rules, rules.wanted_events());
+  }
+  void handle(const BirthsStored&, Now) { rules.births().known().confirm_batch(); }
   void handle(const AlarmChanged& m, Now) {
     worker.broker.observation().events.raise({.kind = m.kind, .name = m.name, .text = m.text});
   }
@@ -115,6 +121,8 @@ void WorkerIntegration::send_batches(Now now) {
     presence.worker = worker_.self;
     report(worker_.ports, {std::exchange(presence, {})});
   }
+  if (auto births = parts_->rules.births().known().take_batch(); !births.empty())
+    report(worker_.ports, {BirthsSeen{worker_.self, std::move(births)}});
   if (!parts_->received.committed.empty()) report(worker_.ports, {std::exchange(parts_->received, {})});
 }
 
@@ -123,6 +131,16 @@ void WorkerIntegration::tick(Now now) {
   parts().lanes.tick(now);
   RulesCounted counted = parts_->rules.take_counts();
   if (!counted.rules.empty() || !counted.dropped.empty()) report(worker_.ports, {std::move(counted)});
+  WorkerBirths& births = parts_->rules.births();
+  for (const mqtt::MessagePtr& request : births.take_rebirth_requests(now))
+    worker_.broker.publishing().submit(
+        request->parts(), broker::Origin::rule, [](broker::PublishRefusal) {}, now);
+  if (SparkplugCounted seen = births.take_counts(); seen.increments != SparkplugCounters())
+    report(worker_.ports, {std::move(seen)});
+}
+
+bool WorkerIntegration::has_rule_for(std::string_view topic) {
+  return parts_ && parts_->rules.matches(topic);
 }
 
 }  // namespace meshmq::node

@@ -24,6 +24,7 @@ class WorkerIntegration {
     if (parts_) send_batches(now);
   }
   void tick(Now now);
+  bool has_rule_for(std::string_view topic);
 
  private:
   struct Parts;

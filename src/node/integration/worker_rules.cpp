@@ -55,8 +55,6 @@ void WorkerRules::change(const RulesChanged& changes) {
     }
     if (compiled) index(rules_[id] = {compiled, only_forwards(*compiled)}, true);
   }
-  // They would miss the next births.
-  if (birth_readers_ == 0) births_.clear();
   if (tracked && !tracks_presence()) presence_ = {.cleared = true};
 }
 
@@ -90,7 +88,7 @@ void WorkerRules::index(Active& active, bool add) {
 
 mqtt::EventMask WorkerRules::wanted_events() const {
   mqtt::EventMask wanted =
-      by_topic_.size() == 0 && birth_readers_ == 0 ? 0 : mqtt::mask_of(mqtt::EventKind::message_publish);
+      by_topic_.size() == 0 && !tracks_births() ? 0 : mqtt::mask_of(mqtt::EventKind::message_publish);
   for (const auto& [kind, rules] : by_event_) wanted |= mqtt::mask_of(kind);
   if (tracks_presence()) wanted |= mqtt::mask_of(mqtt::EventKind::client_connected);
   return wanted;
@@ -102,19 +100,9 @@ bool WorkerRules::matches(std::string_view topic) {
   return found;
 }
 
-/// A birth counts even if no rule selects it.
-void WorkerRules::observe_births(const mqtt::Event& event) {
-  const bool is_message =
-      event.kind == mqtt::EventKind::message_publish || event.kind == mqtt::EventKind::source_message;
-  if (predicting_ || !is_message || births_.observe(*event.message) == 0 || now_.mono < next_births_warning_)
-    return;
-  next_births_warning_ = now_.mono + std::chrono::minutes(1);
-  log_.warning("Sparkplug births exceed {} MiB on one worker: some aliases are no longer resolved",
-               rule::limits::store_bytes >> 20);
-}
-
 void WorkerRules::select(const mqtt::Event& event) {
-  if (birth_readers_ > 0) observe_births(event);
+  // A birth counts even if no rule selects it.
+  if (tracks_births() && !predicting_) births_.observe(event);
   selected_.clear();
   const auto add = [this](const Rules& rules) {
     selected_.insert(selected_.end(), rules.begin(), rules.end());

@@ -16,9 +16,9 @@
 #include "broker/contract/rule_port.hpp"
 #include "node/contract/config.hpp"
 #include "node/integration/messages.hpp"
+#include "node/integration/worker_births.hpp"
 #include "rule/actions/republish.hpp"
 #include "rule/catalog/corrections.hpp"
-#include "rule/functions/sparkplug_births.hpp"
 #include "rule/sql/statement.hpp"
 #include "topic/topic_table.hpp"
 
@@ -46,6 +46,7 @@ class WorkerRules final : public broker::RulePort {
   RulesCounted take_counts();
   /// The connections that have begun or ended while a rule reads client_disconnected. The owner empties it.
   PresenceChanged& presence() { return presence_; }
+  WorkerBirths& births() { return births_; }
 
   // --- broker::RulePort
   bool matches(std::string_view topic) override;
@@ -92,7 +93,8 @@ class WorkerRules final : public broker::RulePort {
   void note_presence(const mqtt::Event& event);
   void index(Active& active, bool add);
   void select(const mqtt::Event& event);
-  void observe_births(const mqtt::Event& event);
+  /// Stored births must stay current while their rule is disabled or replaced.
+  bool tracks_births() const { return birth_readers_ > 0 || !births_.empty(); }
   void begin(std::string_view from_resource, broker::RuleOutputs& outputs, std::uint8_t generation);
   bool run_rules(const Step& step);
   void run_republished(std::string_view key);
@@ -117,9 +119,8 @@ class WorkerRules final : public broker::RulePort {
   Entropy& entropy_;
   Random random_;
   rule::Evaluator evaluator_;
-  rule::SparkplugBirths births_;
+  WorkerBirths births_{config_.rules};
   int birth_readers_ = 0;  ///< rules
-  TimePoint next_births_warning_{};
   std::map<std::string, Active, std::less<>> rules_;
   topic::TopicTable<Rules> by_topic_;
   std::map<mqtt::EventKind, Rules> by_event_;

@@ -102,6 +102,8 @@ bool WorkerRules::run_rules(const Step& step) {
   for (Active* active : selected_) {
     if (run_rule(*active, step)) passed = true;
   }
+  if (const std::size_t unresolved = births_.known().take_unresolved(); unresolved != 0 && !predicting_)
+    births_.count_unresolved(*step.event->message, unresolved, now_.mono);
   return passed;
 }
 
@@ -128,7 +130,7 @@ bool WorkerRules::run_rule(Active& active, const Step& step) {
     rule::KvStore* const store = predicting_ ? nullptr : config_.rules.store.get();
     results = evaluator_.run(*compiled.statement, *step.event,
                              {config_.name, compiled.id, now_, &entropy_, store, &config_.rules.variables,
-                              &births_, compiled.read_columns ? &*compiled.read_columns : nullptr});
+                              &births_.known(), compiled.read_columns ? &*compiled.read_columns : nullptr});
   }
   RuleCounters& counted = counts(active);
   if (!results) counted.last_error = results.error().message;

@@ -57,7 +57,8 @@ constexpr Field v5_error_fields[] = {{"code", "string", "Such as `NOT_FOUND`"}, 
 constexpr Field v5_hook_fields[] = {
     {"name", "string", ""},
     {"params", "object", "`topics`, for the hooks of messages"},
-    {"metrics", "counters", "`succeed`, `failed`, `dropped`, `rate` and `max_rate`, summed over the nodes"},
+    {"metrics", "counters",
+     "`succeed`, `failed`, `dropped`, `unchecked`, `rate` and `max_rate`, summed over the nodes"},
     {"node_metrics", "[object]", "`node` and its `metrics`"},
 };
 constexpr Field v5_hook_server_fields[] = {

@@ -8,17 +8,13 @@
 #include <string>
 
 #include "rule/functions/library.hpp"
+#include "rule/runtime/inflate.hpp"
 #include "rule/sql/json.hpp"
 #include "rule/sql/scan.hpp"
 #include "sasl/base64.hpp"
 
 namespace meshmq::rule::functions {
 namespace {
-
-// zlib's window bits select the container.
-constexpr int zlib_container = 15;
-constexpr int gzip_container = 15 + 16;
-constexpr int no_container = -15;
 
 Value json_decode(const Call& c) {
   return c.args[0].is_text() ? c.work.decode(c.text(0), c.name) : c.stop("argument 1 must be a string");
@@ -94,21 +90,7 @@ Value compressed(const Call& c, int container) {
 }
 
 Value decompressed(const Call& c, int container) {
-  z_stream stream = stream_over(c.text(0));
-  if (inflateInit2(&stream, container) != Z_OK) return c.stop("out of memory");
-  std::string out;
-  int status = Z_OK;
-  while (status == Z_OK && out.size() <= limits::decompressed_bytes) {
-    char chunk[16384];
-    stream.next_out = reinterpret_cast<Bytef*>(chunk);
-    stream.avail_out = sizeof chunk;
-    status = inflate(&stream, Z_NO_FLUSH);
-    out.append(chunk, sizeof chunk - stream.avail_out);
-  }
-  inflateEnd(&stream);
-  if (out.size() > limits::decompressed_bytes)
-    return c.work.stop_at_limit("the decompressed data", limits::decompressed_bytes >> 20, "MiB");
-  return status == Z_STREAM_END ? c.work.text(out) : c.stop("the data is damaged, or not in this format");
+  return inflated_text(c, c.text(0), container);
 }
 
 constexpr Function encoding_table[] = {
@@ -133,6 +115,13 @@ constexpr Function encoding_table[] = {
 };
 
 }  // namespace
+
+Value inflated_text(const Call& c, std::string_view bytes, int container) {
+  const Result<std::string> out = inflated(bytes, container, limits::decompressed_bytes);
+  if (out) return c.work.text(*out);
+  if (out.error().code != Errc::limit_exceeded) return c.stop(out.error().message);
+  return c.work.stop_at_limit("the decompressed data", limits::decompressed_bytes >> 20, "MiB");
+}
 
 Table encoding_functions() {
   return encoding_table;

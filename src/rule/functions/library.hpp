@@ -41,4 +41,7 @@ std::string text_of(const Call& call, const Value& value);
 Value whole_number(const Call& call, double number);
 std::string to_hex(std::string_view bytes, bool upper_case);
 
+/// Fails beyond limits::decompressed_bytes. `container`: see inflate.hpp.
+Value inflated_text(const Call& c, std::string_view bytes, int container);
+
 }  // namespace meshmq::rule::functions

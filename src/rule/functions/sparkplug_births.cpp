@@ -1,108 +1,88 @@
 #include "rule/functions/sparkplug_births.hpp"
 
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <optional>
-#include <utility>
-
-#include "protobuf/reader.hpp"
+#include "rule/sql/limits.hpp"
 
 namespace meshmq::rule {
 
 namespace {
 
-/// What the containers take for one birth, and for one metric.
-constexpr std::size_t birth_overhead_bytes = 256;
-constexpr std::size_t metric_overhead_bytes = 144;
-
-struct SparkplugTopic {
-  bool is_birth = false;
-  std::string key{};  ///< that of an edge node is a prefix of those of its devices
-};
-
-/// `[MOUNTPOINT]spBv1.0/GROUP/TYPE/NODE[/DEVICE]`, for births and data only.
-std::optional<SparkplugTopic> sparkplug_topic(const mqtt::Message& message) {
-  constexpr std::string_view prefix = "spBv1.0/";
-  constexpr std::size_t none = std::string_view::npos;
-  const std::string_view name = message.topic();
-  const std::size_t start = name.find(prefix);
-  const std::size_t group_end = start == none ? none : name.find('/', start + prefix.size());
-  const std::size_t type_end = group_end == none ? none : name.find('/', group_end + 1);
-  if (type_end == none) return std::nullopt;
-  const std::string_view type = name.substr(group_end + 1, type_end - group_end - 1);
-  const auto levels = std::ranges::count(name.substr(type_end), '/');
-  if (levels > 2 || !type.starts_with(levels == 1 ? 'N' : 'D')) return std::nullopt;
-  if (type.substr(1) != "BIRTH" && type.substr(1) != "DATA") return std::nullopt;
-  return SparkplugTopic{type.ends_with("BIRTH"),
-                        fmt::format("{}:{}{}{}/", message.publisher().size(), message.publisher(),
-                                    name.substr(0, group_end), name.substr(type_end))};
-}
+/// The key of a replicated row has a 16-bit length.
+constexpr std::size_t birth_key_bytes_max = 60'000;
 
 }  // namespace
 
-std::size_t SparkplugBirths::observe(const mqtt::Message& message) {
-  const auto topic = sparkplug_topic(message);
-  if (!topic) return 0;
-  if (!topic->is_birth) {
-    if (const auto found = index_.find(topic->key); found != index_.end())
-      entries_.splice(entries_.end(), entries_, found->second);
-    return 0;
-  }
+SparkplugBirths::Observed SparkplugBirths::observe(const mqtt::Message& message, std::size_t bytes_max) {
+  const auto topic = SparkplugTopic::parse(message.topic());
+  if (!topic || !topic->is_birth) return Observed::other;
+  std::string key = topic->key(message.publisher());
+  const bool is_full = pending_bytes_ >= bytes_max;
+  if (key.size() > birth_key_bytes_max || (is_full && entry_of(key) == nullptr))
+    return Observed::dropped_birth;
+  const auto declared = SparkplugBirth::declarations_of(
+      message.payload(), is_full ? 0 : std::min(bytes_max / 4, limits::store_bytes));
+  erase_pending(key);
   // Even a birth that cannot be read ends the old aliases: no name is better than a wrong one.
-  for (auto old = index_.lower_bound(topic->key); old != index_.end() && old->first.starts_with(topic->key);)
-    old = erase(old);
-  Entry entry{.key = topic->key, .bytes = birth_overhead_bytes + topic->key.size()};
-  if (!read(message.payload(), entry)) return 0;
-  if (entry.bytes > bytes_max_) return 1;
-  std::size_t forgotten = 0;
-  for (; bytes_ + entry.bytes > bytes_max_; ++forgotten) erase(index_.find(entries_.front().key));
-  bytes_ += entry.bytes;
-  const auto added = entries_.insert(entries_.end(), std::move(entry));
-  index_[added->key] = added;
-  return forgotten;
+  const auto birth = std::make_shared<const SparkplugBirth>(std::move(key), declared.value_or(""));
+  pending_[birth->key()] = {birth, ++last_time_, true};
+  pending_by_time_[last_time_] = birth;
+  pending_bytes_ += birth->footprint();
+  return declared ? Observed::birth : Observed::dropped_birth;
 }
 
-bool SparkplugBirths::read(std::string_view payload, Entry& entry) const {
-  protobuf::Reader metrics(payload);
-  for (auto metric = metrics.next(); metric && entry.bytes <= bytes_max_; metric = metrics.next()) {
-    if (!metric->is_bytes(2)) continue;
-    std::string_view name;
-    std::optional<std::uint64_t> alias;
-    std::uint32_t datatype = 0;
-    protobuf::Reader fields(metric->bytes);
-    while (const auto field = fields.next()) {
-      if (field->is_bytes(1)) name = field->bytes;
-      if (field->is_varint(2)) alias = field->integer;
-      if (field->is_varint(4)) datatype = static_cast<std::uint32_t>(field->integer);
-    }
-    if (fields.failed()) return false;
-    if (name.empty()) continue;
-    const auto stored = entry.birth.datatypes.insert_or_assign(std::string(name), datatype).first;
-    if (alias) entry.birth.names[*alias] = stored->first;
-    entry.bytes += metric_overhead_bytes + name.size();
+void SparkplugBirths::erase_pending(std::string_view key) {
+  const auto old = pending_.extract(key);
+  if (!old) return;
+  pending_bytes_ -= old.mapped().birth->footprint();
+  pending_by_time_.erase(old.mapped().time);
+}
+
+std::optional<SparkplugBirths::Found> SparkplugBirths::find(const mqtt::Message& data) const {
+  const auto topic = SparkplugTopic::parse(data.topic());
+  if (!topic || topic->is_birth) return std::nullopt;
+  const std::string key = topic->key(data.publisher());
+  const Entry* own = entry_of(key);
+  const Entry* edge_node = topic->device.empty()
+                               ? own
+                               : entry_of(std::string_view(key).substr(0, key.size() - topic->device.size()));
+  if (own != nullptr && edge_node != nullptr && own->time < edge_node->time) own = nullptr;
+  return Found{use(own), use(edge_node)};
+}
+
+const SparkplugBirths::Entry* SparkplugBirths::entry_of(std::string_view key) const {
+  for (const Entries* entries : {&pending_, &stored_}) {
+    if (const auto found = entries->find(key); found != entries->end()) return &found->second;
   }
-  return !metrics.failed();
+  return nullptr;
 }
 
-const SparkplugBirths::Birth* SparkplugBirths::find(const mqtt::Message& data) const {
-  const auto topic = sparkplug_topic(data);
-  const auto found = topic && !topic->is_birth ? index_.find(topic->key) : index_.end();
-  return found == index_.end() ? nullptr : &found->second->birth;
+const SparkplugBirth* SparkplugBirths::use(const Entry* entry) const {
+  if (entry == nullptr || (!entry->seen_here && entry->time < complete_since_)) return nullptr;
+  entry->birth->mark_used();
+  return entry->birth.get();
 }
 
-SparkplugBirths::Index::iterator SparkplugBirths::erase(Index::iterator found) {
-  const auto entry = found->second;
-  const auto next = index_.erase(found);
-  bytes_ -= entry->bytes;
-  entries_.erase(entry);
-  return next;
+std::vector<SparkplugBirthPtr> SparkplugBirths::take_batch() {
+  std::vector<SparkplugBirthPtr> batch;
+  if (batch_end_ != 0) return batch;
+  for (auto it = pending_by_time_.begin(); it != pending_by_time_.end() && batch.size() < batch_max; ++it) {
+    batch.push_back(it->second);
+    batch_end_ = it->first;
+  }
+  return batch;
 }
 
-void SparkplugBirths::clear() {
-  index_.clear();
-  entries_.clear();
-  bytes_ = 0;
+void SparkplugBirths::confirm_batch() {
+  while (!pending_by_time_.empty() && pending_by_time_.begin()->first <= batch_end_)
+    erase_pending(pending_by_time_.begin()->second->key());
+  batch_end_ = 0;
+}
+
+void SparkplugBirths::set_stored(std::string_view key, SparkplugBirthPtr birth, std::uint64_t time,
+                                 bool seen_here) {
+  stored_.erase(key);
+  if (!birth) return;
+  const std::string_view own_key = birth->key();
+  stored_[own_key] = {std::move(birth), time, seen_here};
 }
 
 }  // namespace meshmq::rule

@@ -1,54 +1,72 @@
 #pragma once
-// The names and types that Sparkplug edge nodes have declared for their metrics.
+// One worker's view of the cluster's Sparkplug births.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
-#include <list>
 #include <map>
-#include <string>
+#include <optional>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "mqtt/message.hpp"
-#include "rule/sql/limits.hpp"
+#include "rule/functions/sparkplug_birth.hpp"
 
 namespace meshmq::rule {
 
-/// A birth counts only for the client that has published it. Above the limit, those that have gone longest
-/// without data are forgotten. Thread rule: one owner.
+/// A birth counts only for the client that has published it, and a device's birth only if it is newer than
+/// its edge node's. Births that this worker has seen override the stored ones until they are stored
+/// themselves. Thread rule: one owner.
 class SparkplugBirths {
  public:
-  struct Birth {
-    std::map<std::string, std::uint32_t, std::less<>> datatypes{};  ///< by name
-    std::map<std::uint64_t, std::string_view> names{};              ///< by alias; keys of `datatypes`
+  static constexpr std::size_t batch_max = 256;
+
+  enum class Observed : std::uint8_t { other, birth, dropped_birth };
+  struct Found {
+    const SparkplugBirth* own = nullptr;
+    const SparkplugBirth* edge_node = nullptr;  ///< it has the definitions of templates
   };
 
-  explicit SparkplugBirths(std::size_t bytes_max = limits::store_bytes) : bytes_max_(bytes_max) {}
-  SparkplugBirths(const SparkplugBirths&) = delete;
-  SparkplugBirths& operator=(const SparkplugBirths&) = delete;
+  /// Takes any message. `bytes_max` bounds the births that wait to be stored; one birth may have a quarter.
+  Observed observe(const mqtt::Message& message, std::size_t bytes_max);
+  /// Nothing unless the message is NDATA or DDATA.
+  std::optional<Found> find(const mqtt::Message& data) const;
+  bool empty() const { return stored_.empty() && pending_.empty(); }
 
-  /// Takes any message. Returns how many births were forgotten for lack of room.
-  std::size_t observe(const mqtt::Message& message);
-  /// The birth for an NDATA or DDATA message; nullptr if there is none.
-  const Birth* find(const mqtt::Message& data) const;
-  void clear();
+  /// The next births to store, oldest first. Empty until the previous batch is confirmed.
+  std::vector<SparkplugBirthPtr> take_batch();
+  void confirm_batch();
+  /// `birth` is null if it was erased. `seen_here`: by this process.
+  void set_stored(std::string_view key, SparkplugBirthPtr birth, std::uint64_t time, bool seen_here);
+  /// Earlier births may have been replaced unnoticed, so they count only if they were seen here.
+  void set_complete_since(std::uint64_t time) { complete_since_ = time; }
+
+  /// Of the current message, which rules may decode several times.
+  void note_unresolved(std::size_t metrics) { unresolved_ = std::max(unresolved_, metrics); }
+  std::size_t take_unresolved() { return std::exchange(unresolved_, 0); }
 
  private:
   struct Entry {
-    std::string key{};
-    Birth birth{};
-    std::size_t bytes = 0;
+    SparkplugBirthPtr birth{};
+    std::uint64_t time = 0;
+    bool seen_here = false;
   };
-  using Index = std::map<std::string_view, std::list<Entry>::iterator>;
+  /// The keys borrow from the births.
+  using Entries = std::map<std::string_view, Entry>;
 
-  /// False if the payload is malformed. Stops at the limit.
-  bool read(std::string_view payload, Entry& entry) const;
-  Index::iterator erase(Index::iterator found);
+  const Entry* entry_of(std::string_view key) const;
+  const SparkplugBirth* use(const Entry* entry) const;
+  void erase_pending(std::string_view key);
 
-  const std::size_t bytes_max_;
-  std::list<Entry> entries_;  ///< the least recently used first
-  Index index_;
-  std::size_t bytes_ = 0;
+  Entries stored_;
+  Entries pending_;
+  std::map<std::uint64_t, SparkplugBirthPtr> pending_by_time_;
+  std::size_t pending_bytes_ = 0;
+  std::uint64_t last_time_ = std::uint64_t{1} << 63;  ///< later than any stored birth
+  std::uint64_t batch_end_ = 0;                       ///< the time of its last birth; 0: no batch is out
+  std::uint64_t complete_since_ = 0;
+  std::size_t unresolved_ = 0;
 };
 
 }  // namespace meshmq::rule

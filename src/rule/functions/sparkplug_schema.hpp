@@ -8,6 +8,9 @@
 
 namespace meshmq::rule::sparkplug {
 
+/// The `uuid` of a payload whose `body` is another payload, compressed.
+inline constexpr std::string_view compressed_uuid = "SPBV1.0_COMPRESSED";
+
 enum class Type : std::uint8_t {
   // Messages, in the order of `messages` below.
   payload,

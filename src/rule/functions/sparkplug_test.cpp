@@ -19,12 +19,11 @@ class SparkplugTest : public ::testing::Test {
         encode_sparkplug(*parse_json("{\"metrics\":[" + metric + "]}"), SparkplugBytes::raw, work);
     return mqtt::Message::make({.topic = "site/spBv1.0/g/" + topic, .payload = payload, .publisher = client});
   }
-  std::size_t announce(const std::string& topic) {
-    return births.observe(*with_metric(topic, R"({"name":"heat","alias":0,"datatype":1})", "edge"));
+  void announce(const std::string& topic) {
+    births.observe(*with_metric(topic, R"({"name":"heat","alias":0,"datatype":1})", "edge"), 1 << 20);
   }
   bool resolves(const std::string& topic, std::string_view client = "edge") {
     const auto data = with_metric(topic, R"({"alias":0,"int_value":251})", client);
-    births.observe(*data);
     return sql.run(
                "FOREACH spb_decode(payload) AS p, p.metrics AS m DO m.name AS n, spb_value(m) AS v FROM "
                "\"#\"",
@@ -34,7 +33,7 @@ class SparkplugTest : public ::testing::Test {
     return sql.value(expression, payload).find(error) != std::string::npos;
   }
 
-  SparkplugBirths births{1500};  // room for three
+  SparkplugBirths births;
   testing::SqlRunner sql;
 };
 
@@ -87,7 +86,6 @@ TEST_F(SparkplugTest, ValuesThatOtherDecodersGotWrong) {
         *parse_json(std::string("{\"metrics\":[") + one.metric + "]}"), SparkplugBytes::base64, work);
     const auto data =
         mqtt::Message::make({.topic = "site/spBv1.0/g/NDATA/n", .payload = payload, .publisher = "edge"});
-    births.observe(*data);
     EXPECT_EQ(sql.run(R"(FOREACH spb_decode(payload) AS p, p.metrics AS m DO spb_value(m) AS v FROM "#")",
                       mqtt::Event{.message = data.get()}),
               std::string("{\"v\":") + one.value + "}")
@@ -117,14 +115,6 @@ TEST_F(SparkplugTest, ABirthCountsForItsClientAndDeviceUntilTheNodesNextBirth) {
   EXPECT_TRUE(resolves("NDATA/n"));
   EXPECT_FALSE(resolves("DDATA/n/d"));
   EXPECT_TRUE(resolves("DDATA/n2/d"));
-}
-
-TEST_F(SparkplugTest, TheBirthThatHasGoneLongestWithoutDataIsForgotten) {
-  for (const char* topic : {"NBIRTH/a", "NBIRTH/b", "NBIRTH/c"}) EXPECT_EQ(announce(topic), 0U);
-  EXPECT_TRUE(resolves("NDATA/a"));
-  EXPECT_EQ(announce("NBIRTH/d"), 1U);
-  EXPECT_TRUE(resolves("NDATA/a"));
-  EXPECT_FALSE(resolves("NDATA/b"));
 }
 
 }  // namespace

@@ -85,7 +85,7 @@ struct Environment {
   KvStore* store = nullptr;   ///< nullptr: the evaluator's own
   /// For getenv('X'), which reads `EMQXVAR_X`. The keys include that prefix.
   const Variables* variables = nullptr;
-  const SparkplugBirths* births = nullptr;  ///< nullptr: aliases are not resolved
+  SparkplugBirths* births = nullptr;  ///< nullptr: aliases are not resolved
   /// The columns of the results that the caller will read; nullptr: all.
   const std::vector<std::string>* read_columns = nullptr;
 };

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 #include <nghttp2/nghttp2.h>
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
 #include "base/assert.hpp"
 #include "base/bytes.hpp"
 #include "base/printable.hpp"
+#include "rule/runtime/inflate.hpp"
 #include "url/url.hpp"
 
 namespace meshmq::server {
@@ -20,6 +22,8 @@ constexpr std::size_t grpc_prefix_bytes = 5;
 constexpr std::int32_t http2_window_bytes = 4 << 20;
 /// More stays in nghttp2, where a cancelled call can still be left out.
 constexpr std::size_t http2_output_bytes_max = 256 << 10;
+/// gRPC servers close a connection that keeps pinging while they send no response.
+constexpr int grpc_pings_max = 2;
 
 nghttp2_nv http2_header(std::string_view name, std::string_view value) {
   const auto bytes = [](std::string_view text) {
@@ -33,29 +37,35 @@ std::string_view http2_text(const std::uint8_t* data, std::size_t size) {
 }
 
 Errc error_of_grpc_status(std::string_view status) {
+  // A server that stops reports CANCELLED.
+  if (status == "1" || status == "14") return Errc::unreachable;
   if (status == "4") return Errc::timed_out;
   if (status == "8") return Errc::limit_exceeded;
   return status == "12" ? Errc::unsupported : Errc::io;
 }
 
+Errc error_of_http_status(std::string_view status) {
+  if (status == "429" || status == "502" || status == "503" || status == "504") return Errc::unreachable;
+  if (status == "413") return Errc::limit_exceeded;
+  return status == "404" ? Errc::unsupported : Errc::malformed;
+}
+
 }  // namespace
 
-Result<std::string> GrpcConnection::Stream::result() {
-  if (grpc_status.empty()) {
-    const Errc code = http_status == "404"   ? Errc::unsupported
-                      : http_status == "413" ? Errc::limit_exceeded
-                                             : Errc::malformed;
-    return fail(code, fmt::format("HTTP status {} without a gRPC status", http_status));
-  }
+Result<std::string> GrpcConnection::Stream::result(std::size_t bytes_max) {
+  if (grpc_status.empty())
+    return fail(error_of_http_status(http_status),
+                fmt::format("HTTP status {} without a gRPC status", http_status));
   if (grpc_status != "0") {
     const std::string text =
         fmt::format("gRPC status {}: {}", grpc_status, url::decode(grpc_message).value_or(grpc_message));
     return fail(error_of_grpc_status(grpc_status), printable(shortened(text, 200)));
   }
   ByteReader prefix(response);
-  if (response.size() < grpc_prefix_bytes || prefix.u8() != 0 ||
-      prefix.u32() != response.size() - grpc_prefix_bytes)
-    return fail(Errc::malformed, "the response is not one uncompressed gRPC message");
+  const bool is_compressed = prefix.u8() != 0;
+  if (response.size() < grpc_prefix_bytes || prefix.u32() != response.size() - grpc_prefix_bytes)
+    return fail(Errc::malformed, "the response is not one gRPC message");
+  if (is_compressed) return rule::inflated(prefix.rest(), rule::zlib_or_gzip_container, bytes_max);
   return std::move(response.erase(0, grpc_prefix_bytes));
 }
 
@@ -97,25 +107,27 @@ struct GrpcConnection::Callbacks {
     return 0;
   }
 
-  static int frame(nghttp2_session*, const nghttp2_frame* frame, void* user) {
+  static int frame(nghttp2_session* session, const nghttp2_frame* frame, void* user) {
     const nghttp2_frame_hd& head = frame->hd;
+    if (head.type == NGHTTP2_SETTINGS)
+      of(user).stream_limit_ =
+          nghttp2_session_get_remote_settings(session, NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS);
+    if (head.type == NGHTTP2_GOAWAY) of(user).got_goaway_ = frame->goaway.error_code == NGHTTP2_NO_ERROR;
+    if (head.type == NGHTTP2_HEADERS) of(user).pings_ = 0;
     const bool ends = (head.type == NGHTTP2_HEADERS || head.type == NGHTTP2_DATA) &&
                       (head.flags & NGHTTP2_FLAG_END_STREAM) != 0;
     Stream* stream = ends ? of(user).find(head.stream_id) : nullptr;
     if (stream == nullptr) return 0;
     // A server may reject a request without reading all of it.
     if (stream->sent < stream->request.size()) of(user).reset(head.stream_id);
-    of(user).finish(head.stream_id, stream->result());
+    of(user).finish(head.stream_id, stream->result(of(user).target_.response_bytes_max));
     return 0;
   }
 
   /// nghttp2 also reports the streams above a GOAWAY's last ID as refused.
   static int closed(nghttp2_session*, std::int32_t stream_id, std::uint32_t error, void* user) {
     if (of(user).find(stream_id) == nullptr) return 0;
-    // Some servers cancel a call at its deadline.
-    const Errc code = error == NGHTTP2_REFUSED_STREAM ? Errc::refused
-                      : error == NGHTTP2_CANCEL       ? Errc::timed_out
-                                                      : Errc::io;
+    const Errc code = error == NGHTTP2_REFUSED_STREAM ? Errc::refused : Errc::unreachable;
     of(user).finish(stream_id,
                     fail(code, fmt::format("the call was reset: {}", nghttp2_http2_strerror(error))));
     return 0;
@@ -138,7 +150,7 @@ struct GrpcConnection::Callbacks {
 };
 
 GrpcConnection::GrpcConnection(boost::asio::io_context& io, const GrpcTarget& target,
-                               std::function<void()> changed)
+                               std::size_t first_address, std::function<void()> changed)
     : target_(target),
       changed_(std::move(changed)),
       session_(Callbacks::make_session(this), nghttp2_session_del) {
@@ -146,9 +158,15 @@ GrpcConnection::GrpcConnection(boost::asio::io_context& io, const GrpcTarget& ta
                                              {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, http2_window_bytes}};
   nghttp2_submit_settings(session_.get(), NGHTTP2_FLAG_NONE, settings, std::size(settings));
   nghttp2_session_set_local_window_size(session_.get(), NGHTTP2_FLAG_NONE, 0, http2_window_bytes);
+  sinks::BrokerDial dial = target.dial;
+  dial.first_address = first_address;
   socket_.emplace(
-      io, target.dial,
-      sinks::BrokerSocket::Callbacks{.opened = changed_,
+      io, std::move(dial),
+      sinks::BrokerSocket::Callbacks{.opened =
+                                         [this] {
+                                           opened_ = true;
+                                           changed_();
+                                         },
                                      .received = [this](std::string_view bytes) { received(bytes); },
                                      .sent = [this](bool) { flush(); },
                                      .failed = [this](const std::string& why) { fail_all(why); }});
@@ -167,6 +185,7 @@ void GrpcConnection::call(exhook::CallId id, const std::string& path, std::strin
                                 http2_header(":authority", target_.authority),
                                 http2_header("content-type", "application/grpc"),
                                 http2_header("te", "trailers"),
+                                http2_header("grpc-accept-encoding", "identity,deflate,gzip"),
                                 http2_header("grpc-timeout", time)};
   const nghttp2_data_provider body{{}, Callbacks::read_request};
   const std::int32_t stream_id = accepts_calls() ? nghttp2_submit_request(session_.get(), nullptr, headers,
@@ -189,6 +208,24 @@ void GrpcConnection::cancel(exhook::CallId id) {
   streams_.erase(found.mapped());
   reset(found.mapped());
   changed_();
+}
+
+void GrpcConnection::probe(exhook::CallId id) {
+  const auto found = stream_ids_.find(id);
+  if (found == stream_ids_.end() || (!ping_is_pending_ && pings_ >= grpc_pings_max)) return;
+  streams_.at(found->second).reads_at_probe = reads_;
+  if (std::exchange(ping_is_pending_, true)) return;
+  ++pings_;
+  nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_NONE, nullptr);
+  changed_();
+}
+
+bool GrpcConnection::close_if_silent(exhook::CallId id) {
+  if (failed_) return std::ranges::count(results_, id, &GrpcResult::id) != 0;
+  const auto found = stream_ids_.find(id);
+  if (found == stream_ids_.end() || streams_.at(found->second).reads_at_probe != reads_) return false;
+  fail_all("no response to a call or a ping (exhook.request_timeout)");
+  return true;
 }
 
 void GrpcConnection::reset(std::int32_t stream_id) {
@@ -224,6 +261,8 @@ void GrpcConnection::flush() {
 
 void GrpcConnection::received(std::string_view bytes) {
   if (failed_) return;
+  ++reads_;
+  ping_is_pending_ = false;
   const ssize_t taken = nghttp2_session_mem_recv(
       session_.get(), reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
   if (taken < 0) fail_all(nghttp2_strerror(static_cast<int>(taken)));
@@ -232,7 +271,12 @@ void GrpcConnection::received(std::string_view bytes) {
 
 void GrpcConnection::fail_all(const std::string& why) {
   failed_ = true;
-  while (!streams_.empty()) finish(streams_.begin()->first, fail(Errc::unreachable, why));
+  while (!streams_.empty()) {
+    const auto& [stream_id, stream] = *streams_.begin();
+    // A server sends its settings before it handles a call.
+    const bool may_be_seen = stream_limit_ && stream.sent > 0;
+    finish(stream_id, fail(may_be_seen ? Errc::unreachable : Errc::refused, why));
+  }
   changed_();
 }
 

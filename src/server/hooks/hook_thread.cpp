@@ -17,8 +17,9 @@ constexpr Duration hook_stop_stage_time = std::chrono::seconds(2);
 }  // namespace
 
 void HookThread::add(exhook::ServerSettings settings, GrpcTarget target) {
+  const std::size_t pool_size = settings.pool_size;
   dispatcher_.add(std::move(settings),
-                  channels_.emplace_back(io_, std::move(target), [this] { serve_soon(); }));
+                  channels_.emplace_back(io_, std::move(target), pool_size, [this] { serve_soon(); }));
 }
 
 Result<void> HookThread::start() {

@@ -11,7 +11,9 @@
 #include "node/access/access_admin.hpp"
 #include "node/hooks/hook_backend.hpp"
 #include "node/hooks/worker_hooks.hpp"
+#include "node/integration/integration.hpp"
 #include "node/worker.hpp"
+#include "rule/sql/json.hpp"
 #include "server/hooks/hook_targets.hpp"
 #include "server/settings/acl_source.hpp"
 #include "server/wiring/await_orders.hpp"
@@ -23,6 +25,22 @@ namespace {
 
 /// Workers have their indexes.
 constexpr exhook::Requester control_requester = UINT32_MAX;
+
+bool has_republish(const std::vector<rule::Action>& actions) {
+  return std::ranges::any_of(actions, [](const rule::Action& action) {
+    return action.name == "republish" || has_republish(action.fallbacks);
+  });
+}
+
+bool publishes_messages(const rule::Catalog& catalog) {
+  const auto subscribes = [](const auto& entry) {
+    const auto settings = rule::parse_json(entry.second.config);
+    return settings && (*settings)["subscriptions"].size() > 0;
+  };
+  return std::ranges::any_of(catalog.resources, subscribes) ||
+         std::ranges::any_of(catalog.rules,
+                             [](const auto& entry) { return has_republish(entry.second.actions); });
+}
 
 }  // namespace
 
@@ -64,7 +82,7 @@ void HookWiring::add_backend(const exhook::BrokerInfo& broker) {
   shell_.event([&](node::Control& control) {
     node::AccessAdmin& access = control.access();
     access.chain().add(
-        std::make_unique<node::HookBackend>(broker, context_->hook_servers, access.config().broker, send));
+        std::make_unique<node::HookBackend>(broker, context_->hook_servers, access.config(), send));
   });
 }
 
@@ -100,6 +118,22 @@ void HookWiring::post_status(const exhook::Status& status, bool changed) {
   boost::asio::post(io_, [this, copy = status]() mutable { take_status(std::move(copy)); });
 }
 
+void HookWiring::warn_of_bypass(node::Control& control) {
+  const auto intercepts = [](const exhook::ServerStatus& server) {
+    return server.hooks.contains(exhook::Hook::message_publish);
+  };
+  if (warned_of_bypass_ || control.access().config().rules.pass_hooks ||
+      std::ranges::none_of(context_->hook_servers, intercepts))
+    return;
+  const rule::Catalog& catalog = control.integration().catalog();
+  const std::size_t definitions = catalog.rules.size() + catalog.resources.size();
+  if (std::exchange(checked_definitions_, definitions) == definitions || !publishes_messages(catalog)) return;
+  warned_of_bypass_ = true;
+  log_.warning(
+      "the hook message.publish does not get messages that rules republish or that bridges receive. To pass "
+      "them to it, as EMQX does, set exhook.rule_and_bridge_messages = on");
+}
+
 void HookWiring::take_status(exhook::Status status) {
   constexpr exhook::Hook authorize = exhook::Hook::client_authorize;
   const bool begins_to_authorize =
@@ -109,6 +143,7 @@ void HookWiring::take_status(exhook::Status status) {
         "a hook server has added client.authorize: it applies to connected clients when they reconnect");
   context_->hook_servers = std::move(status);
   shell_.routine([&](node::Control& control) {
+    warn_of_bypass(control);
     for (const exhook::ServerStatus& server : context_->hook_servers) {
       const std::string& name = server.settings.name;
       control.alarms().set(

@@ -30,6 +30,7 @@ class HookWiring {
   void attach_workers(const exhook::BrokerInfo& broker);
   void add_backend(const exhook::BrokerInfo& broker);
   void take_status(exhook::Status status);
+  void warn_of_bypass(node::Control& control);
   // These two run on the hook thread.
   void post_reply(exhook::Requester to, exhook::Reply reply);
   void post_status(const exhook::Status& status, bool changed);
@@ -40,6 +41,8 @@ class HookWiring {
   const Logger log_;
   admin::Context* context_ = nullptr;
   std::optional<HookThread> thread_;
+  std::size_t checked_definitions_ = 0;  ///< their number when warn_of_bypass() last read them
+  bool warned_of_bypass_ = false;
 };
 
 }  // namespace meshmq::server

@@ -58,6 +58,7 @@ def handler(method):
     def serve(data, context):
         request = getattr(pb, method.input_type.name).FromString(data)
         fields = MessageToDict(request, True, preserving_proto_field_name=True)
+        time.sleep(SETTINGS.get("delays", {}).get(method.name, 0))
         os.write(1, json.dumps([method.name, fields]).encode() + b"\n")
         response = respond(method.name, request, context)
         return response if isinstance(response, bytes) else response.SerializeToString()

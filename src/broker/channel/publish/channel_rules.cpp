@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/channel/publish/hooking.hpp"
 #include "broker/channel/publish/publishing.hpp"
 #include "broker/contract/lane_name.hpp"
 #include "broker/session/older_nodes.hpp"
@@ -67,8 +68,12 @@ RouteResult Publishing::emit(const RuleOutputs& outputs, PublishToken token, Now
   RouteResult sum;
   for (const mqtt::MessagePtr& output : outputs) {
     const PublishToken own = output->qos() == mqtt::QoS::at_most_once ? PublishToken() : token;
-    add_result(sum,
-               is_lane(output->topic()) ? enqueue_record(output, own, now) : republish(output, own, now));
+    if (is_lane(output->topic())) {
+      add_result(sum, enqueue_record(output, own, now));
+    } else {
+      const auto held = hooking_ != nullptr ? hooking_->hold_output(output, own, now) : std::nullopt;
+      add_result(sum, held ? *held : republish(output, own, now));
+    }
   }
   return sum;
 }

@@ -10,6 +10,17 @@ namespace meshmq::broker {
 
 namespace {
 
+/// From so many held messages of rules on, the clients that cause more are paused.
+constexpr std::size_t hooked_outputs_max = 256;
+/// Not the number of any route's bottleneck.
+constexpr std::uint32_t hook_bottleneck = UINT32_MAX;
+constexpr std::size_t hooked_bytes_max = 64 << 20;
+
+/// The original, its copy for the hook, the request, and the bookkeeping of the call.
+std::size_t hooked_bytes(const mqtt::Message& message) {
+  return 3 * message.footprint() + 512;
+}
+
 void drop_unless(bool valid, HookAnswer& answer, std::string_view why) {
   if (valid || answer.action != HookAnswer::Action::publish) return;
   answer.action = HookAnswer::Action::drop;
@@ -24,9 +35,10 @@ void check_new_topic(const Config& config, std::string_view before, std::string_
 
 }  // namespace
 
-void Hooking::set(HookPort& port, mqtt::EventMask wanted) {
+void Hooking::set(HookPort& port, mqtt::EventMask wanted, bool outputs) {
   constexpr mqtt::EventMask publish = mqtt::mask_of(mqtt::EventKind::message_publish);
   world_.hooks = &port;
+  intercepts_outputs_ = outputs;
   world_.observation.set_listener(this, wanted & ~publish);
   publishing_.set_hooking((wanted & publish) != 0 ? this : nullptr);
 }
@@ -66,7 +78,7 @@ bool Hooking::holds(Channel& channel, const mqtt::Publish& packet, const Publish
                                                         .id = ++last_id_});
   packets_[last_id_] = {channel.conn, channel.generation, packet.packet_id, packet.dup, message, target.due};
   world_.sender.pause(channel, PauseReason::hook);
-  world_.hooks->ask(last_id_, event_client(*channel.session), message);
+  world_.hooks->ask(last_id_, event_client(*channel.session), message, false);
   return true;
 }
 
@@ -77,6 +89,10 @@ bool Hooking::holds(const mqtt::MessageParts& parts, Origin origin, const Publis
   if (origin == Origin::delayed || !PublishChecks(world_).take_delay(target, now) ||
       !world_.hooks->intercepts(target.topic))
     return false;
+  if (origin != Origin::will && parts.qos == mqtt::QoS::at_most_once && !has_room(now)) {
+    done(PublishRefusal::hook_failed);
+    return true;
+  }
   mqtt::MessageParts shown = parts;
   if (origin == Origin::will) (void)take_publisher_attributes(shown);
   shown.topic = target.topic;
@@ -85,6 +101,7 @@ bool Hooking::holds(const mqtt::MessageParts& parts, Origin origin, const Publis
   HeldSubmission& held = submitted_[last_id_];
   held = {origin, done, mqtt::Message::make(parts),
           std::string(parts.topic.substr(0, parts.topic.size() - target.topic.size()))};
+  held_bytes_ += hooked_bytes(*held.original);
   // API messages have no order, because a handler may call the API and wait for it.
   mqtt::EventClient publisher;
   if (origin == Origin::will) {
@@ -98,14 +115,52 @@ bool Hooking::holds(const mqtt::MessageParts& parts, Origin origin, const Publis
       parts.qos != mqtt::QoS::at_most_once && world_.journal.begun() &&
       world_.config.in_any_zone([](const Config& zone) { return zone.durable_sessions; }))
     held.row = world_.journal.write(RowKind::qos2_record, qos2_record_value({0, message, target.due}));
-  world_.hooks->ask(last_id_, publisher, message);
+  world_.hooks->ask(last_id_, publisher, message, origin == Origin::will);
   return true;
+}
+
+std::optional<RouteResult> Hooking::hold_output(const mqtt::MessagePtr& message, PublishToken token,
+                                                Now now) {
+  const std::string_view topic = message->topic();
+  PublishTarget target{topic};
+  if (!intercepts_outputs_ || !PublishChecks(world_).take_delay(target, now) ||
+      !world_.hooks->intercepts(target.topic))
+    return std::nullopt;
+  const bool awaited = token != PublishToken();
+  if (awaited) world_.node.router.hold(token);
+  if (awaited || has_room(now)) {
+    mqtt::MessageParts shown = message->parts();
+    shown.topic = target.topic;
+    outputs_[++last_id_] = {token, message, std::string(topic.substr(0, topic.size() - target.topic.size()))};
+    held_bytes_ += hooked_bytes(*message);
+    // One rule or bridge carries the messages of many devices, so only each topic keeps its order.
+    const std::string sequence = std::string(shown.publisher).append(1, '\0').append(shown.topic);
+    world_.hooks->ask(last_id_, {.client_id = sequence}, mqtt::Message::make(shown), false);
+  }
+  const bool congested =
+      outputs_.size() >= hooked_outputs_max || (!outputs_.empty() && held_bytes_ >= hooked_bytes_max / 2);
+  return RouteResult{
+      .settled = !awaited, .congested = congested, .bottleneck = congested ? hook_bottleneck : 0};
+}
+
+bool Hooking::has_room(Now now) {
+  if (held_bytes_ < hooked_bytes_max) return true;
+  count_discard(world_.metrics, Discard::hook);
+  if (now.mono < next_warning_) return false;
+  next_warning_ = now.mono + std::chrono::minutes(1);
+  world_.log.warning(
+      "unacknowledged messages of the API, rules and bridges are dropped: {} MB already wait for hook "
+      "servers",
+      hooked_bytes_max >> 20);
+  return false;
 }
 
 // ---------------------------------------------------------------- answers
 
 void Hooking::answered(std::uint64_t token, HookAnswer answer, Now now) {
   if (const auto packet = packets_.extract(token)) return resume(packet.mapped(), std::move(answer), now);
+  if (const auto output = outputs_.extract(token))
+    return resume(std::move(output.mapped()), std::move(answer), now);
   if (const auto one = submitted_.extract(token)) resume(std::move(one.mapped()), std::move(answer), now);
 }
 
@@ -142,6 +197,7 @@ void Hooking::resume(const HeldPacket& held, HookAnswer answer, Now now) {
 }
 
 void Hooking::resume(HeldSubmission held, HookAnswer answer, Now now) {
+  held_bytes_ -= hooked_bytes(*held.original);
   if (held.row != 0) world_.journal.erase(RowKind::qos2_record, held.row);
   const bool is_will = held.origin == Origin::will;
   // Nobody could send a will again.
@@ -160,6 +216,40 @@ void Hooking::resume(HeldSubmission held, HookAnswer answer, Now now) {
   parts.created_at = now.wall;
   publishing_.submit_now(parts, held.origin, std::move(held.done),
                          is_will ? Publishing::KeptId() : kept_id(*answer.message), &held.client, now);
+}
+
+void Hooking::resume(HeldOutput held, HookAnswer answer, Now now) {
+  held_bytes_ -= hooked_bytes(*held.original);
+  const bool awaited = held.token != PublishToken();
+  const std::string topic = held.delay_prefix.append(answer.message->topic());
+  check_new_topic(world_.config, held.original->topic(), topic, answer);
+  if (!awaited && answer.action == HookAnswer::Action::refuse) answer.action = HookAnswer::Action::drop;
+  answer.action == HookAnswer::Action::publish ? publish_output(held, topic, *answer.message, now)
+                                               : note_stopped(answer);
+  if (answer.action == HookAnswer::Action::refuse) {
+    if (Channel* channel = publishing_.refused(held.token, PublishRefusal::hook_failed))
+      closing_.fail(
+          *channel,
+          {mqtt::ReasonCode::quota_exceeded, to_string(PublishRefusal::hook_failed), CloseReason::limit},
+          now);
+  }
+  if (awaited) world_.node.router.release(held.token);
+  if (outputs_.empty() || (outputs_.size() <= hooked_outputs_max / 2 && held_bytes_ < hooked_bytes_max / 4))
+    publishing_.resume_publishers(hook_bottleneck);
+}
+
+void Hooking::publish_output(const HeldOutput& held, std::string_view topic, const mqtt::Message& changed,
+                             Now now) {
+  mqtt::MessageParts parts = held.original->parts();
+  parts.topic = topic;
+  parts.payload = changed.payload();
+  parts.qos = changed.qos();
+  parts.created_at = now.wall;
+  // It has lost its place in its sequence: see kept_id().
+  parts.sequenced = parts.qos != mqtt::QoS::at_least_once;
+  if (parts.sequenced) parts.id = world_.next_message_id();
+  (void)publishing_.republish(mqtt::Message::make(parts),
+                              parts.qos == mqtt::QoS::at_most_once ? PublishToken() : held.token, now);
 }
 
 /// Servers correlate hooks by message ID. But an overtaken message has no place in its sequence, so a moving

@@ -21,13 +21,16 @@ class Hooking final : private EventListener {
       : world_(world), publishing_(publishing), closing_(closing) {}
 
   /// `wanted` has message_publish if any message may be intercepted.
-  void set(HookPort& port, mqtt::EventMask wanted);
+  /// `outputs`: also those of rules and bridges.
+  void set(HookPort& port, mqtt::EventMask wanted, bool outputs);
   /// True: the message is held.
   bool holds(Channel& channel, const mqtt::Publish& packet, const PublishTarget& target, Now now);
   bool holds(const mqtt::MessageParts& parts, Origin origin, const Publishing::Completion& done, Now now);
+  /// For a message of a rule or a bridge; nothing if it is not held. `token` stays unsettled meanwhile.
+  std::optional<RouteResult> hold_output(const mqtt::MessagePtr& message, PublishToken token, Now now);
   void answered(std::uint64_t token, HookAnswer answer, Now now);
-  /// Whether a will or an API message is held. No client would send it again.
-  bool holds_submitted() const { return !submitted_.empty(); }
+  /// Whether a message is held that no client would send again.
+  bool holds_submitted() const { return !submitted_.empty() || !outputs_.empty(); }
 
  private:
   struct HeldPacket {
@@ -46,10 +49,19 @@ class Hooking final : private EventListener {
     Publishing::FormerClient client{};
     RowNumber row = 0;  ///< of a will in the journal
   };
+  struct HeldOutput {
+    PublishToken token;
+    mqtt::MessagePtr original{};
+    std::string delay_prefix{};
+  };
 
   void notify(const mqtt::Event& event) override;
   void resume(const HeldPacket& held, HookAnswer answer, Now now);
   void resume(HeldSubmission held, HookAnswer answer, Now now);
+  void resume(HeldOutput held, HookAnswer answer, Now now);
+  void publish_output(const HeldOutput& held, std::string_view topic, const mqtt::Message& changed, Now now);
+  /// False: a message whose sender cannot be paused has been counted as discarded.
+  bool has_room(Now now);
   Publishing::KeptId kept_id(const mqtt::Message& message);
   void note_stopped(const HookAnswer& answer);
 
@@ -61,6 +73,10 @@ class Hooking final : private EventListener {
   std::uint64_t last_routed_id_ = 0;
   std::unordered_map<std::uint64_t, HeldPacket> packets_;
   std::unordered_map<std::uint64_t, HeldSubmission> submitted_;
+  std::unordered_map<std::uint64_t, HeldOutput> outputs_;
+  std::size_t held_bytes_ = 0;  ///< of submitted_ and outputs_
+  bool intercepts_outputs_ = false;
+  TimePoint next_warning_{};
 };
 
 }  // namespace meshmq::broker

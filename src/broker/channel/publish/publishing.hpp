@@ -111,6 +111,8 @@ class Publishing {
   Verdict reject_hooked(Channel& channel, const mqtt::Publish& packet, bool failed, Now now);
   /// Publishes a message whose connection has ended.
   void accept_orphan(const mqtt::Message& message, const PublishTarget& target, Now now);
+  /// Publishes a message of a rule or a bridge. Rules have already seen it.
+  RouteResult republish(const mqtt::MessagePtr& message, PublishToken token, Now now);
   /// The rest of submit(). `former` may be null.
   void submit_now(mqtt::MessageParts parts, Origin origin, Completion done, KeptId kept,
                   const FormerClient* former, Now now);
@@ -197,7 +199,6 @@ class Publishing {
   void apply_rules(const mqtt::Message& message, const Entry& entry, PublishToken token, RouteResult& result,
                    Now now);
   RouteResult emit(const RuleOutputs& outputs, PublishToken token, Now now);
-  RouteResult republish(const mqtt::MessagePtr& message, PublishToken token, Now now);
   RouteResult enqueue_record(const mqtt::MessagePtr& record, PublishToken token, Now now);
   PublishRefusal lane_refusal(std::string_view lane) const;
   PublishRefusal storage_refusal(const RuleOutputs& outputs) const;
