@@ -34,7 +34,7 @@ void hook_rule_messages(Target& t, const Value& v) {
   assign(t.config.node.rules.pass_hooks, v);
 }
 
-constexpr Range hook_pool = {1, 1024};
+constexpr Range hook_pool = {1, UINT16_MAX};
 constexpr Range hook_time = {1, 3'600'000};
 constexpr Range hook_buffer = {0, 1 << 30};
 

@@ -140,6 +140,14 @@ constexpr Advice advice_rows[] = {
      .otherwise = "a rule of an EMQX 5 configuration that the earlier release skipped begins to run",
      .pinned_up_to = version_0_3,
      .pins = pin_skipped_rules},
+    {.key = "exhook.rule_and_bridge_messages",
+     .value = "on",
+     .otherwise = "hook servers do not see the messages of rules and bridges",
+     .recommended = true},
+    {.key = "management.publish_sender",
+     .value = "http_api",
+     .otherwise = "hooks and rules see no sender for API messages without a clientid",
+     .recommended = true},
 };
 
 }  // namespace
