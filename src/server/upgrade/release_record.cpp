@@ -8,7 +8,9 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <fstream>
 #include <functional>
+#include <sstream>
 
 #include "server/upgrade/advice.hpp"
 #include "server/upgrade/stored_data.hpp"
@@ -45,16 +47,29 @@ Result<std::string> in_child_process(const std::function<std::string()>& work) {
   return text;
 }
 
-/// A line with the version, and then the pins; empty if the store cannot be read.
+std::string current_manifest(const std::string& data_dir) {
+  std::string name;
+  std::ifstream(data_dir + "/store/CURRENT") >> name;
+  return name;
+}
+
+std::optional<Version> last_writer(const ReleaseRecord& record, const StoredData& stored) {
+  if (!record.version) return stored.version;
+  if (record.version != parse_version(MESHMQ_VERSION)) return record.version;
+  // A message that was there at the last examination says nothing about who has run since.
+  return stored.version_hash == record.version_hash ? std::nullopt : stored.version;
+}
+
+/// A line with the version and the hash of its message, and then the pins; empty if the store cannot be read.
 std::string examine_store(const config::Request& request, const config::Config& config,
-                          std::optional<Version> recorded) {
+                          const ReleaseRecord& record) {
   const auto readable = read_stored_data(config);
   const StoredData stored = readable.value_or(StoredData());
-  const auto version = recorded ? recorded : stored.version;
-  if (!version) return readable ? "unknown\n" : "";
+  const auto version = last_writer(record, stored);
+  if (!version) return readable ? fmt::format("unknown {}\n", stored.version_hash) : "";
   const config::Layers layers = config::read_layers(request);
-  return format_version(*version) + "\n" +
-         config::format_pins(pins_for({*version, stored.definitions, layers.emqx5.settings}));
+  return fmt::format("{} {}\n{}", format_version(*version), stored.version_hash,
+                     config::format_pins(pins_for({*version, stored.definitions, layers.emqx5.settings})));
 }
 
 void log_upgrade(const Upgrade& upgrade, Logger log) {
@@ -77,22 +92,40 @@ ReleaseRecord ReleaseRecord::read(const std::string& data_dir) {
   for (const config::Setting& line : source->settings) {
     if (line.key == "version") record.version = parse_version(line.value);
     if (line.key == "upgraded_from") record.upgraded_from = parse_version(line.value);
+    if (line.key == "manifest") record.manifest = line.value;
+    if (line.key == "version_hash") record.version_hash = line.value;
   }
   return record;
 }
 
+void ReleaseRecord::write(const DataDir& data, Logger log) const {
+  std::string text;
+  if (version) text += config::format_line("version", format_version(*version));
+  if (upgraded_from) text += config::format_line("upgraded_from", format_version(*upgraded_from));
+  if (!manifest.empty()) text += config::format_line("manifest", manifest);
+  if (!version_hash.empty()) text += config::format_line("version_hash", version_hash);
+  if (const auto saved = data.replace(file, text, 0644); !saved)
+    log.warning("Cannot record the release: {}", saved.error().message);
+}
+
 Result<Upgrade> plan_upgrade(const config::Request& request, const config::Config& config) {
-  const auto recorded = ReleaseRecord::read(config.data_dir).version;
-  if (recorded == parse_version(MESHMQ_VERSION) || is_missing(config.data_dir + "/store")) return Upgrade();
-  const auto found = in_child_process([&] { return examine_store(request, config, recorded); });
+  const ReleaseRecord record = ReleaseRecord::read(config.data_dir);
+  const bool is_current =
+      record.version == parse_version(MESHMQ_VERSION) && record.manifest == current_manifest(config.data_dir);
+  if (is_current || is_missing(config.data_dir + "/store")) return Upgrade();
+  const auto found = in_child_process([&] { return examine_store(request, config, record); });
   if (!found)
     return fail(Errc::io, fmt::format("cannot find out which release wrote {}: {}", config.data_dir,
                                       found.error().message));
   const std::size_t line_end = found->find('\n');
+  std::string version;
+  std::string hash;
+  std::istringstream(found->substr(0, line_end)) >> version >> hash;
   return config::parse_pins(found->substr(line_end + 1)).map([&](const config::Values& pins) {
     return Upgrade{.has_other_data = true,
                    .is_unreadable = found->empty(),
-                   .from = parse_version(found->substr(0, line_end)),
+                   .from = parse_version(version),
+                   .version_hash = hash,
                    .pins = pins};
   });
 }
@@ -104,17 +137,23 @@ Result<void> record_upgrade(const DataDir& data, const Upgrade& upgrade, const c
       return saved;
   }
   log_upgrade(upgrade, log);
-  const ReleaseRecord before = ReleaseRecord::read(data.path());
+  ReleaseRecord record = ReleaseRecord::read(data.path());
   const auto current = parse_version(MESHMQ_VERSION);
   // A store that is unreadable, for example by its permissions, is examined again at the next start.
-  if (before.version == current || upgrade.is_unreadable) return {};
-  std::string text = config::format_line("version", MESHMQ_VERSION);
-  if (const auto first = before.upgraded_from ? before.upgraded_from : upgrade.from; first && first < current)
-    text += config::format_line("upgraded_from", format_version(*first));
-  // A node must be able to start on a full disk.
-  if (const auto saved = data.replace(ReleaseRecord::file, text, 0644); !saved)
-    log.warning("Cannot record the release: {}", saved.error().message);
+  if ((record.version == current && !upgrade.has_other_data) || upgrade.is_unreadable) return {};
+  if (upgrade.from && upgrade.from < (record.upgraded_from ? record.upgraded_from : current))
+    record.upgraded_from = upgrade.from;
+  record.version = current;
+  record.manifest = current_manifest(data.path());
+  record.version_hash = upgrade.version_hash;
+  record.write(data, log);
   return {};
+}
+
+void record_opened_store(const DataDir& data, Logger log) {
+  ReleaseRecord record = ReleaseRecord::read(data.path());
+  record.manifest = current_manifest(data.path());
+  record.write(data, log);
 }
 
 std::string describe_pin(const std::string& key, const std::string& value) {

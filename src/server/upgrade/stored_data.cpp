@@ -1,6 +1,7 @@
 #include "server/upgrade/stored_data.hpp"
 
 #include "base/bytes.hpp"
+#include "base/hash.hpp"
 #include "broker/contract/system_topic.hpp"
 #include "mqtt/message.hpp"
 #include "node/queues/queue_table.hpp"
@@ -57,6 +58,7 @@ Result<StoredData> read_stored_data(const config::Config& config) {
     if (table == SharedTable::queues) queues.apply(key, value);
     if (table == SharedTable::publisher_applications) data.publisher_keys.push_back(key);
     if (table != SharedTable::retained || key != broker::system_topic(peeked->owner, "version")) continue;
+    data.version_hash = std::to_string(hash_bytes(value));
     if (const auto message = mqtt::Message::decode(value))
       data.version = parse_version((*message)->payload());
   }

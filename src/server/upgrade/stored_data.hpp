@@ -13,6 +13,7 @@ namespace meshmq::server {
 
 struct StoredData {
   std::optional<Version> version{};  ///< from the retained `$SYS/brokers/NODE/version`
+  std::string version_hash{};        ///< of that message, which differs each time it is published
   rule::Catalog definitions{};       ///< those of the API and of this node's configuration
   std::vector<std::string> queues{};
   std::vector<std::string> publisher_keys{};

@@ -96,7 +96,10 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
         pool_(io_, config_.node.workers),
         host_(worker_pointers_, log, records, acl_, pool_),
         shell_(io_, worker_pointers_, pool_,
-               [this](const std::string& image) { membership_.replace(image); }),
+               [this](const std::string& image) {
+                 membership_.replace(image);
+                 pins_.set_membership(image);
+               }),
         conf_(options_.request, options_.settings, config_.node.name, data, log_,
               [this](const RuntimeConfig::Applied& applied) { reconfigure(applied); }) {
     bridge_.attach(mesh_);
@@ -208,7 +211,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   ServiceManager service_{io_, [this] { return turns(); }, log_};
   Duration handover_wait_ = config_.node.handover_wait;  ///< can change at run time
   RuntimeConfig conf_;
-  PinExchange pins_{config_, conf_, shell_, host_, log_};
+  PinExchange pins_{config_, conf_, shell_, host_, worker_pointers_, log_};
   DriftSource drift_{config_, conf_.running(), acl_};
   BackupDirectory backups_{
       config_.data_dir, config_.management.import_bytes_max,
@@ -304,12 +307,14 @@ Result<void> NodeProcess::Impl::start_store() {
   auto store = NodeStore::open(config_, log_);
   if (!store) return tl::unexpected<Error>(std::move(store.error()));
   store_ = std::move(*store);
+  record_opened_store(data_, log_);
   shell_.attach(*store_);
   return former_.decide(store_->former(), config_, host_.dist_tls(), unpredictable());
 }
 
 Result<void> NodeProcess::Impl::start_control() {
   const Now now = net::read_clock();
+  pins_.set_membership(former_.membership_image());
   control_ = std::make_unique<node::Control>(config_.node, former_.membership_image(), incarnation_, routes_,
                                              shell_, log_, unpredictable(), now);
   shell_.attach(*control_);
@@ -485,6 +490,7 @@ void NodeProcess::Impl::tick(std::chrono::microseconds late) {
     tickets_.tick(*context_, now);
   });
   open_listeners_when_ready();
+  pins_.tick(*context_);
   former_.tick(*context_);
   BlockCache::trim();
 }

@@ -78,6 +78,66 @@ class Identification(DeploymentTest):
         node.start().wait_text("nothing is pinned")
         self.assertEqual(rights(node), NEW_RIGHTS)
 
+    def test_the_store_is_examined_only_after_another_program_opened_it(self):
+        node = self.scene.node(settings={"retainer.storage_type": "ram"}).start()
+        node.kill()
+        self.assertNotIn("nothing is pinned", node.start().log())
+        node.stop()
+        self.assertEqual(meshmq(node, "adopt").returncode, 0)
+        node.start().wait_text("nothing is pinned")
+
+    def test_a_version_message_that_was_never_overwritten_counts_once(self):
+        node = self.sample("integrations-0.2.0")
+        store, copy = node.directory / "data/store", node.directory / "copy"
+        shutil.copytree(store, copy)
+        node.start().stop()
+        shutil.rmtree(store)
+        copy.rename(store)
+        self.assertNotIn("is pinned", meshmq(node, "check-config").stderr)
+
+
+def discovering(nodes):
+    seeds = ",".join(node.name for node in nodes)
+    for node in nodes:
+        node.settings = node.settings | {"cluster.discovery": "static", "cluster.static.seeds": seeds}
+    return nodes
+
+
+class Joins(DeploymentTest):
+    def nodes(self, count):
+        return [self.scene.node(settings=TENANTS) for _ in range(count)]
+
+    def test_established_members_keep_their_behavior(self):
+        busy, idle, old = self.nodes(3)
+        self.assertEqual(rights(busy.start()), NEW_RIGHTS)
+        idle.start().ctl("cluster", "join", busy.name)
+        written_by("0.2.0", old).start().ctl("cluster", "join", idle.name)
+        for node in (busy, idle):
+            node.wait_text("The members differ")
+            node.stop()
+            self.assertEqual(rights(node.start()), NEW_RIGHTS)
+        self.assertEqual(rights(old), OLD_RIGHTS)
+
+    def test_empty_nodes_take_the_pins_of_a_node_that_joins_them(self):
+        first, second, old = self.nodes(3)
+        second.start().ctl("cluster", "join", first.start().name)
+        written_by("0.2.0", old).start().ctl("cluster", "join", first.name)
+        for node in (first, second):
+            node.wait_text("is pinned")
+            self.assertEqual(rights(node), OLD_RIGHTS)
+
+    def test_discovery_pins_before_the_first_client(self):
+        for order in (1, -1):
+            old, new = discovering(self.nodes(2))[::order]
+            written_by("0.2.0", old).start()
+            self.assertEqual(rights(new.start()), OLD_RIGHTS)
+
+    def test_a_node_that_was_tried_out_is_new_to_the_cluster_that_it_joins(self):
+        old, new = self.nodes(2)
+        self.assertEqual(rights(new.start()), NEW_RIGHTS)
+        new.ctl("cluster", "join", written_by("0.2.0", old).start().name)
+        eventually_equal(lambda: rights(new), OLD_RIGHTS, "the rights on the new member")
+
 
 class NativeKeys(DeploymentTest):
     def test_attributes(self):

@@ -6,7 +6,7 @@ import pathlib
 import subprocess
 import unittest
 
-from harness import BIN, SceneTest, eventually, main, wait_running
+from harness import BIN, SceneTest, eventually, eventually_equal, main, wait_running
 from pki import Authority
 from access.test_built_in_access import connack, login, publishes, rule
 from durability.test_durable import sleeper, waiting
@@ -14,7 +14,7 @@ from durability.test_failover import wait_for_replica
 from operating.test_operations import SETTINGS, api_of, log_in
 from access.test_tls_tickets import FULL, MAIN, Ticket, listener
 from support.workload import UNLIMITED_QUEUES, Workload
-from upgrades.test_pins import TENANTS, meshmq, rights
+from upgrades.test_pins import EMPTY_SITE, TENANTS, discovering, meshmq, rights
 
 EARLIER = pathlib.Path(os.environ["MESHMQ_EARLIER_BIN"])
 VERSION = subprocess.check_output([EARLIER / "meshmq", "version"], text=True).split()[-1]
@@ -74,6 +74,39 @@ class Upgrade(MixedCluster):
         self.assertEqual(rights(second.start()), before)
         self.assertNotIn("Cannot restore the membership", second.log())
         wait_running(nodes)
+
+    @unittest.skipIf(FROM_0_1, "0.1 has no client attributes")
+    def test_clients_keep_their_rights_when_empty_nodes_replace_the_members(self):
+        earlier, second = self.cluster_of([EARLIER, BIN], TENANTS)
+        before = rights(earlier)
+        self.assertEqual(rights(second), before)
+        earlier.ctl("cluster", "leave")
+        third = self.scene.node(settings=TENANTS).start()
+        third.ctl("cluster", "join", second.name)
+        eventually(lambda: third.ctl("cluster", "verify", code=None).code == 0, "equal tables")
+        eventually_equal(lambda: rights(third), before, "the rights on the third node")
+
+    @unittest.skipIf(FROM_0_1, "0.1 has no client attributes")
+    def test_the_first_client_of_a_discovered_node_keeps_its_rights(self):
+        earlier, new = discovering([self.scene.node(settings=TENANTS) for _ in range(2)])
+        earlier.programs = EARLIER
+        self.assertEqual(rights(earlier.start()), rights(new.start()))
+
+    @unittest.skipIf(FROM_0_1, "0.1 has no client attributes")
+    def test_clients_keep_the_rights_of_a_rollback_without_the_downgrade_command(self):
+        (node,) = self.cluster_of([BIN], TENANTS)
+        rights(node)
+        self.switch(node, EARLIER)
+        before = rights(node)
+        topic = f"$SYS/brokers/{node.name}/version"
+        node.settings = TENANTS | {"acl_file": "{allow, all}."}
+        self.switch(node, EARLIER)
+        reader = node.client("reader", username="Ann", password=EMPTY_SITE)
+        reader.subscribe(topic)
+        eventually_equal(lambda: reader.receive_payloads(1), [VERSION], "the published version")
+        node.settings = TENANTS
+        self.switch(node, BIN)
+        self.assertEqual(rights(node), before)
 
     def test_a_session_from_an_earlier_node_keeps_its_long_queue(self):
         settings = {"listener.tcp.external.zone": "fleet", "zone.fleet.max_mqueue_len": 100}
