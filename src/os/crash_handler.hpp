@@ -19,8 +19,8 @@ struct CrashOptions {
 /// Call it once, on the main thread. Signals that a sanitizer handles are left to it.
 void install_crash_handler(CrashOptions options);
 
-/// A watchdog sends SIGABRT to the whole process. From now on, its report names and traces this thread instead
-/// of the one that receives the signal. An empty name undoes that. Call it on the main thread.
+/// A watchdog sends SIGABRT to the whole process. From now on, its report names and traces this thread
+/// instead of the one that receives the signal. An empty name undoes that. Call it on the main thread.
 void set_stalled_thread(std::string_view name);
 
 }  // namespace meshmq::os

@@ -40,6 +40,7 @@
 #include "server/upgrade/downgrade.hpp"
 #include "server/upgrade/release_record.hpp"
 #include "server/wiring/node_process.hpp"
+#include "server/wiring/service_manager.hpp"
 
 namespace meshmq::server {
 

@@ -15,7 +15,6 @@
 
 #include "net/io/unique_fd.hpp"
 #include "os/crash_handler.hpp"
-#include "server/process/life_cycle.hpp"
 
 namespace meshmq::server {
 

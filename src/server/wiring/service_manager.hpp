@@ -14,6 +14,9 @@
 
 namespace meshmq::server {
 
+/// How long a stop may take beyond cluster.handover_wait.
+inline constexpr std::chrono::seconds stop_wait{60};
+
 /// Detects stalled threads: each has a counter that grows while it makes progress. Thread rule: one owner.
 class Pulse {
  public:
