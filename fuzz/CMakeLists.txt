@@ -76,7 +76,7 @@ meshmq_fuzzer(emqx5_export DEPS meshmq_broker meshmq_erldist meshmq_hocon meshmq
               SOURCES ${src}/admin/data/emqx5_export.cpp ${src}/admin/data/emqx5_tables.cpp
                       ${src}/admin/data/mnesia_backup.cpp ${src}/admin/data/tar_archive.cpp
                       ${src}/admin/context/role_names.cpp ${src}/node/access/role_names.cpp)
-meshmq_fuzzer(config DEPS meshmq_front meshmq_hocon meshmq_rule meshmq_topic fuzzed_config)
+meshmq_fuzzer(config DEPS meshmq_broker meshmq_front meshmq_hocon meshmq_rule meshmq_topic fuzzed_config)
 
 # Writes first inputs, in the encoders' own words: fuzz_seeds DIRECTORY
 add_executable(
