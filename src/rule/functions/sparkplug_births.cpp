@@ -8,6 +8,29 @@ namespace {
 
 /// The key of a replicated row has a 16-bit length.
 constexpr std::size_t birth_key_bytes_max = 60'000;
+/// Bounds the work for an edge node that takes a new client ID at each connection.
+constexpr int rival_publishers_max = 16;
+
+/// If two clients, such as redundant gateways, have published different births on one topic, the older birth
+/// may be outdated, so it is emptied. It never takes the newer one's names.
+template <class Entries>
+void end_contradicted_births(Entries& entries, const std::string& key) {
+  const std::string_view edge_node = std::string_view(key).substr(0, key.find('\0') + 1);
+  const std::string_view device = std::string_view(key).substr(key.rfind('\0') + 1);
+  const auto added = entries.at(key);
+  auto it = entries.lower_bound(edge_node);
+  for (int n = 0; n < rival_publishers_max && it != entries.end() && it->first.starts_with(edge_node); ++n) {
+    const std::string publisher(it->first.substr(0, it->first.rfind('\0')));
+    const auto rival = entries.find((publisher + '\0').append(device));
+    if (rival != entries.end() && rival->second.birth->declarations() != added.birth->declarations()) {
+      auto older = rival->second.time < added.time ? rival->second : added;
+      entries.erase(older.birth->key());
+      older.birth = std::make_shared<const SparkplugBirth>(older.birth->key(), "");
+      entries.emplace(older.birth->key(), older);
+    }
+    it = entries.lower_bound(publisher + '\1');
+  }
+}
 
 }  // namespace
 
@@ -83,6 +106,7 @@ void SparkplugBirths::set_stored(std::string_view key, SparkplugBirthPtr birth, 
   if (!birth) return;
   const std::string_view own_key = birth->key();
   stored_[own_key] = {std::move(birth), time, seen_here};
+  end_contradicted_births(stored_, std::string(own_key));
 }
 
 }  // namespace meshmq::rule

@@ -74,6 +74,22 @@ TEST_F(SparkplugBirthsTest, AfterAGapOnlyTheBirthsSeenHereCount) {
   }
 }
 
+TEST_F(SparkplugBirthsTest, AnotherClientsNewerAndDifferentBirthEndsTheAliasesInAnyOrderOfArrival) {
+  const auto store = [&](const char* client, const char* name, std::uint64_t time) {
+    const std::string key = SparkplugTopic::parse("spBv1.0/g/NBIRTH/n")->key(client);
+    const auto declared = SparkplugBirth::declarations_of(declaring(name), bytes_max);
+    births.set_stored(key, std::make_shared<const SparkplugBirth>(key, *declared), time, true);
+    read("m.name");
+    return births.take_unresolved();
+  };
+  EXPECT_EQ(store("", "heat", 2), 0U);
+  EXPECT_EQ(store("b", "flow", 1), 0U);
+  EXPECT_EQ(store("b", "heat", 3), 0U);
+  EXPECT_EQ(store("b", "flow", 5), 1U);
+  EXPECT_EQ(store("", "heat", 4), 1U);
+  EXPECT_EQ(store("", "heat", 6), 0U);
+}
+
 TEST_F(SparkplugBirthsTest, ADroppedBirthStillEndsTheOldAliases) {
   for (const std::string& bad : {std::string("\x12\x05"), declaring(std::string(bytes_max / 4, 'x'))}) {
     observe(declaring("heat"));
