@@ -22,11 +22,8 @@ class CallMeter {
   void dropped(Hook hook, std::uint64_t count, TimePoint now);
   /// A message goes on although its call has failed.
   void unchecked(TimePoint now);
-  /// The outage that explains the failures so far is over.
-  void recovered() {
-    failures_.clear();
-    unchecked_until_ = {};
-  }
+  /// The outage that explains the failures so far is over. Unchecked messages keep their alarm.
+  void recovered() { failures_.clear(); }
   void tick(TimePoint now);
   /// Empty unless, within the last minute, a hook has kept failing, a message was not checked,
   /// or events were dropped.

@@ -20,6 +20,31 @@ tl::unexpected<Error> no_response(const ServerSettings& settings) {
               fmt::format("no response within {} ms (exhook.request_timeout)", settings.timeout.count()));
 }
 
+/// gRPC libraries also use RESOURCE_EXHAUSTED for a message that is too large. Only the text differs.
+bool is_load_shedding(const Error& error) {
+  const auto mentions = [&](const char* word) { return error.message.find(word) != std::string::npos; };
+  return error.code == Errc::limit_exceeded && error.message.starts_with("gRPC status") &&
+         !mentions("large") && !mentions("size");
+}
+
+CongestionWindow::End end_of(const Result<std::string_view>& response) {
+  using End = CongestionWindow::End;
+  if (response || response.error().code == Errc::io) return End::answered;
+  if (response.error().code == Errc::timed_out) return End::timed_out;
+  return is_load_shedding(response.error()) ? End::shed : End::other;
+}
+
+void add_hooks(Registration& all, const Registration& more) {
+  for (const auto& [hook, filters] : more) {
+    std::vector<std::string>& known = all.try_emplace(hook, filters).first->second;
+    if (filters.empty()) known.clear();
+    if (known.empty() || known == filters) continue;
+    known.insert(known.end(), filters.begin(), filters.end());
+    std::ranges::sort(known);
+    known.erase(std::unique(known.begin(), known.end()), known.end());
+  }
+}
+
 }  // namespace
 
 HookServer::HookServer(ServerSettings settings, const Requests& requests, Channel& channel, Logger log)
@@ -31,15 +56,19 @@ HookServer::HookServer(ServerSettings settings, const Requests& requests, Channe
 // ---------------------------------------------------------------- loading
 
 void HookServer::handle_loaded(Subchannel& subchannel, const Result<std::string_view>& response, Now now) {
-  if (auto hooks = subchannel.loaded(response, now)) {
-    if (!status_.up || status_.hooks != *hooks) ++status_.changes;
+  if (subchannel.loaded(response, now)) {
+    Registration hooks;
+    for (const Subchannel& one : pool_) {
+      if (one.hooks()) add_hooks(hooks, *one.hooks());
+    }
+    if (!status_.up || status_.hooks != hooks) ++status_.changes;
     if (!std::exchange(status_.up, true)) {
       meter_.recovered();
       log_.log(LogLevel::notice, "Loaded the hook server {}: version {}, {} hooks", status_.settings.name,
-               static_cast<int>(subchannel.version()), hooks->size());
+               static_cast<int>(subchannel.version()), hooks.size());
     }
     status_.version = subchannel.version();
-    status_.hooks = *std::move(hooks);
+    status_.hooks = std::move(hooks);
     for (const auto& entry : status_.hooks) status_.counters.try_emplace(entry.first);
   }
   update_health(now);
@@ -91,35 +120,55 @@ void HookServer::submit(Call call, Now now) {
   send_queued(now);
 }
 
-PoolIndex HookServer::route(PoolIndex home) const {
-  PoolIndex index = home;
-  for (std::size_t tried = 0; tried < pool_.size() && pool_[index].is_down(); ++tried)
-    index = static_cast<PoolIndex>((index + 1U) % pool_.size());
-  return index;
+std::optional<PoolIndex> HookServer::route(PoolIndex home, bool events, std::optional<Hook> hook) const {
+  for (std::size_t tried = 0, index = home; tried < pool_.size();
+       ++tried, index = (index + 1) % pool_.size()) {
+    if (pool_[index].takes(events) && (!hook || pool_[index].has(*hook)))
+      return static_cast<PoolIndex>(index);
+  }
+  return std::nullopt;
+}
+
+CongestionWindow* HookServer::window_of(CallClass kind) {
+  if (kind == CallClass::message) return &client_window_;
+  return kind == CallClass::unordered_message ? &api_window_ : nullptr;
 }
 
 void HookServer::send_queued(Now now) {
   if (is_down()) return reject_queued(now);
   const CallQueue::HasRoom has_room = [this](CallClass kind, PoolIndex home) {
-    const PoolIndex index = route(home);
-    return pool_[index].takes(kind >= CallClass::awaited_event) &&
-           limits_.has_room(kind, index, channel_.stream_limit(index));
+    if (const CongestionWindow* window = window_of(kind); window != nullptr && !window->has_room())
+      return false;
+    const auto index = route(home, kind >= CallClass::awaited_event);
+    return index && limits_.has_room(kind, *index, channel_.stream_limit(*index));
   };
   while (Call* call = queue_.pop(has_room)) {
-    // The server may have been loaded again since the call was queued.
-    if (status_.hooks.contains(call->hook)) {
-      send(*call, now);
-    } else if (const Call unwanted = queue_.finish(call->id); unwanted.done) {
-      unwanted.done(ReturnedValue(), now);
-    }
+    const PoolIndex index = *route(call->home, is_event(call->hook));
+    pool_[index].has(call->hook) ? send(*call, index, now) : redirect(*call, now);
   }
 }
 
-void HookServer::send(Call& call, Now now) {
-  call.sent_on = route(call.home);
+void HookServer::redirect(Call& call, Now now) {
+  const auto may_return = [&](const Subchannel& one) { return one.has(call.hook) && !one.is_down(); };
+  if (const auto index = route(call.home, is_event(call.hook), call.hook)) {
+    call.home = *index;
+    queue_.put_back(call);
+  } else if (std::ranges::any_of(pool_, may_return)) {
+    backing_off_.push_back(&call);
+  } else if (status_.hooks.contains(call.hook)) {
+    finish(queue_.finish(call.id), fail(Errc::unreachable, "all replicas with this hook are down"), now);
+  } else if (const Call unwanted = queue_.finish(call.id); unwanted.done) {
+    // The server has dropped the hook since the call was queued.
+    unwanted.done(ReturnedValue(), now);
+  }
+}
+
+void HookServer::send(Call& call, PoolIndex index, Now now) {
+  call.sent_on = index;
   call.sent_at = now.mono;
   call.probed_at.reset();
   limits_.began(call);
+  if (CongestionWindow* window = window_of(call.kind)) window->began(now.mono);
   running_.emplace(call.id, &call);
   const Version version = pool_[call.sent_on].version();
   const std::string amended =
@@ -156,21 +205,28 @@ void HookServer::responded(CallId id, const Result<std::string_view>& response, 
 void HookServer::end_attempt(Call& call, const Result<std::string_view>& response, Now now) {
   limits_.ended(call, now.mono);
   pool_[call.sent_on].observe(response);
-  if (response || response.error().code == Errc::io) {
-    responded_at_ = times_[call.hook].responded_at = now.mono;
-  } else if (response.error().code == Errc::timed_out) {
-    times_[call.hook].timed_out_at = now.mono;
-  }
-  if (response || !retry(call, response.error().code, now)) finish(queue_.finish(call.id), response, now);
+  using End = CongestionWindow::End;
+  const End end = end_of(response);
+  if (CongestionWindow* window = window_of(call.kind)) window->ended(call.sent_at, end, now.mono);
+  HookTimes& times = times_[call.hook];
+  if (end == End::answered || end == End::shed) responded_at_ = times.responded_at = now.mono;
+  if (end == End::timed_out) times.timed_out_at = now.mono;
+  if (response) times.succeeded_on = call.sent_on;
+  if (response || !retry(call, response.error(), now)) finish(queue_.finish(call.id), response, now);
 }
 
-bool HookServer::retry(Call& call, Errc error, Now now) {
-  if (error == Errc::refused) {
+bool HookServer::retry(Call& call, const Error& error, Now now) {
+  if (error.code == Errc::refused) {
     ++call.refusals <= prompt_retries_max ? queue_.put_back(call) : backing_off_.push_back(&call);
     return true;
   }
+  if (error.code != Errc::unreachable && !is_load_shedding(error)) return false;
   // Events are sent at most once.
-  if (error != Errc::unreachable || is_event(call.hook) || ++call.interruptions >= attempts_max) return false;
+  if (is_event(call.hook) || ++call.interruptions >= attempts_max) return false;
+  // The neighbor may lead to the same replica, so a subchannel that has just worked comes first.
+  call.home = times_[call.hook].succeeded_on;
+  if (call.interruptions > 1 || call.home == call.sent_on)
+    call.home = static_cast<PoolIndex>((call.sent_on + 1U) % pool_.size());
   // An access call gets no more time, because request_failed_action must apply before auth.timeout does.
   if (call.kind != CallClass::access) call.waiting_since = now.mono;
   backing_off_.push_back(&call);
@@ -206,14 +262,17 @@ void HookServer::expire_queued(Now now) {
 /// A ping at half of the timeout tells a dead connection from a slow handler by the time that it ends.
 void HookServer::watch_running(Now now) {
   const Duration timeout = status_.settings.timeout;
+  // An access call gets no more time, so it must leave a dead connection early to try another.
+  const bool fails_over = pool_.size() > 1 && status_.settings.deny_on_failure;
   std::vector<CallId> late;
   for (const auto& [id, call] : running_) {
     const Duration age = now.mono - call->sent_at;
-    if (age >= timeout) {
-      const bool is_dead =
-          call->probed_at && now.mono - *call->probed_at >= timeout / 4 && channel_.close_if_silent(id);
-      if (is_dead) closed_at_ = now.mono;
-      if (!is_dead) late.push_back(id);
+    const bool is_due = age >= timeout || (fails_over && call->kind == CallClass::access);
+    if (is_due && call->probed_at && now.mono - *call->probed_at >= timeout / 4 &&
+        channel_.close_if_silent(id)) {
+      closed_at_ = now.mono;
+    } else if (age >= timeout) {
+      late.push_back(id);
     } else if (age >= timeout / 2 && !call->probed_at) {
       call->probed_at = now.mono;
       channel_.probe(id);
@@ -233,6 +292,8 @@ void HookServer::tick(Now now) {
   queue_.overtake(now.mono, now.mono);
   // Queued calls come first, or they would be sent as the running ones make room.
   expire_queued(now);
+  client_window_.tick(running_, now.mono);
+  api_window_.tick(running_, now.mono);
   watch_running(now);
   for (Subchannel& subchannel : pool_) {
     if (!stopped_) subchannel.load_if_due(now);

@@ -9,6 +9,7 @@
 #include "exhook/call_limits.hpp"
 #include "exhook/call_meter.hpp"
 #include "exhook/call_queue.hpp"
+#include "exhook/congestion_window.hpp"
 #include "exhook/subchannel.hpp"
 
 namespace meshmq::exhook {
@@ -44,19 +45,24 @@ class HookServer {
   struct HookTimes {
     TimePoint responded_at{};
     TimePoint timed_out_at{};
+    PoolIndex succeeded_on = 0;
   };
 
   void handle_loaded(Subchannel& subchannel, const Result<std::string_view>& response, Now now);
   void update_health(Now now);
   bool is_down() const { return !status_.up && status_.is_known(); }
-  /// The next subchannel from `home` on that is not down.
-  PoolIndex route(PoolIndex home) const;
+  /// The next subchannel from `home` on that takes such calls now, and has `hook` if one is given.
+  std::optional<PoolIndex> route(PoolIndex home, bool events, std::optional<Hook> hook = {}) const;
+  /// Takes a popped call whose subchannel lacks its hook.
+  void redirect(Call& call, Now now);
+  /// Null unless the class is one of messages.
+  CongestionWindow* window_of(CallClass kind);
   void send_queued(Now now);
-  void send(Call& call, Now now);
+  void send(Call& call, PoolIndex index, Now now);
   void reject_queued(Now now);
   void end_attempt(Call& call, const Result<std::string_view>& response, Now now);
   /// False: the error is final.
-  bool retry(Call& call, Errc error, Now now);
+  bool retry(Call& call, const Error& error, Now now);
   void finish(const Call& call, const Result<std::string_view>& response, Now now);
   void expire_queued(Now now);
   void watch_running(Now now);
@@ -66,6 +72,8 @@ class HookServer {
   ServerStatus status_;
   CallMeter meter_{status_, log_};
   CallLimits limits_{status_.settings};
+  CongestionWindow client_window_{CallClass::message, status_.settings.timeout};
+  CongestionWindow api_window_{CallClass::unordered_message, status_.settings.timeout};
   CallQueue queue_;
   std::vector<Subchannel> pool_;
   std::map<CallId, Call*> running_;

@@ -42,9 +42,9 @@ TEST_F(HookServerTest, MessagesWaitForASlowServerAndTheirWindowFollowsItsLatency
     }
     return running();
   };
-  EXPECT_EQ(serve(2s, 5), CallLimits::window_min);
-  EXPECT_EQ(serve(10ms, 4), CallLimits::window_max);
-  EXPECT_EQ(serve(3s, 1), CallLimits::window_min);
+  EXPECT_EQ(running(), CongestionWindow::initial_size);
+  EXPECT_EQ(serve(10ms, 9), CallLimits::window_max);
+  EXPECT_LT(serve(3s, 2), CallLimits::window_min);
   EXPECT_EQ(status().total().failed, 0U);
 }
 
@@ -56,7 +56,8 @@ TEST_F(HookServerTest, MessagesDoNotQueueUpBehindAHandlerThatHangs) {
   respond_to_last();
   wait(1s);
   wait(100ms);
-  EXPECT_GE(outcomes().size(), 1000U - Subchannel::timeouts_max);
+  EXPECT_LT(running(), 50U);
+  EXPECT_EQ(outcomes().size() + running(), 1001U) << "only probes and the reload are left";
 }
 
 TEST_F(HookServerTest, AnAccessCallWaitsForItsClientsEventsButNotForEverAndHoldsNothingUp) {
@@ -74,6 +75,8 @@ TEST_F(HookServerTest, AnAccessCallWaitsForItsClientsEventsButNotForEverAndHolds
 
 TEST_F(HookServerTest, LoginsFindAStreamWithinThePeersLimit) {
   add_loaded();
+  for (int i = 0; i < 100; ++i) submit(Hook::message_publish);
+  while (running() != 0) respond();  // opens the congestion window
   channels[0].streams = 16;
   submit_each(Hook::client_connected, 100);
   submit_each(Hook::client_authenticate, 100);
@@ -150,6 +153,71 @@ TEST_F(HookServerTest, AClientKeepsOneConnectionOfThePoolAndAvoidsThoseThatAreDo
     used.insert(channels[0].sent[i].index);
   }
   EXPECT_EQ(used, (std::set<PoolIndex>{0, 2}));
+}
+
+TEST_F(HookServerTest, AHookOfOneReplicaAppliesToAllClientsAndFailsClosed) {
+  add_loaded({.pool_size = 2});
+  respond(registration("message.publish", "other"));
+  EXPECT_TRUE(status().handles(Hook::message_publish, "t"));
+  submit_each(Hook::client_authenticate, 20);
+  EXPECT_EQ(std::ranges::count(channels[0].sent, 0, &RecordingChannel::Sent::index), 20);
+  while (running() != 0) respond();
+  outcomes();
+  dispatcher.servers()[0].disconnected(0, false);
+  submit(Hook::client_authenticate);
+  wait(100ms);
+  EXPECT_TRUE(outcomes().empty());
+  respond(fail(Errc::io, "13"));
+  wait(1s);
+  EXPECT_EQ(outcomes().at(0).verdict, Verdict::failed);
+  respond(registration("message.publish"));
+  EXPECT_FALSE(status().handles(Hook::client_authenticate));
+}
+
+TEST_F(HookServerTest, RetriesVisitTheOtherConnections) {
+  add({.pool_size = 3});
+  while (running() != 0) respond(all_hooks());
+  submit(Hook::message_publish, "c");
+  std::set<PoolIndex> used;
+  for (int i = 0; i < 4; ++i, wait(100ms)) {
+    used.insert(channels[0].sent.at(0).index);
+    respond(unavailable);
+  }
+  EXPECT_EQ(used.size(), 3U);
+}
+
+TEST_F(HookServerTest, CallsDoNotWaitForOneConnectionWhileAnotherIsReady) {
+  add_loaded({.pool_size = 2});
+  submit_each(Hook::client_authenticate, 20);
+  EXPECT_EQ(running(), 21U);
+}
+
+TEST_F(HookServerTest, ALoginLeavesADeadConnectionInTimeToTryAnother) {
+  add_loaded({.pool_size = 2});
+  respond(all_hooks());
+  channels[0].is_silent = true;
+  submit(Hook::client_authenticate);
+  wait(2500ms);
+  wait(1249ms);
+  EXPECT_EQ(channels[0].silence_checks, 0);
+  wait(1ms);
+  EXPECT_EQ(channels[0].silence_checks, 1);
+  respond(unavailable);
+  wait(100ms);
+  EXPECT_EQ(respond_to_last(), "OnClientAuthenticate");
+}
+
+TEST_F(HookServerTest, TheAlarmForUncheckedMessagesOutlastsTheOutage) {
+  add_loaded();
+  dispatcher.servers()[0].disconnected(0, false);
+  wait(100ms);
+  respond(fail(Errc::io, "13"));
+  submit(Hook::message_publish);
+  wait(1s);
+  respond(all_hooks());
+  EXPECT_NE(status().trouble.find("unchecked"), std::string::npos);
+  wait(1min);
+  EXPECT_EQ(status().trouble, "");
 }
 
 TEST_F(HookServerTest, UnderRandomFaultsEveryJobEndsAndAClientsMessagesStayInOrder) {

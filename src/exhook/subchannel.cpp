@@ -26,18 +26,18 @@ void Subchannel::load(Version version, Now now) {
                         context_.requests.provider_loaded(version, now), timeout);
 }
 
-std::optional<Registration> Subchannel::loaded(const Result<std::string_view>& response, Now now) {
+bool Subchannel::loaded(const Result<std::string_view>& response, Now now) {
   provider_call_ = 0;
   const bool was_unload = load_deadline_ == TimePoint::max();
-  if (was_unload) return std::nullopt;
+  if (was_unload) return false;
   if (!response && response.error().code == Errc::unsupported && tried_version_ != Version::v1) {
     load(tried_version_ == Version::v2 ? Version::v3 : Version::v1, now);
-    return std::nullopt;
+    return false;
   }
   auto hooks = response.and_then(decode_loaded);
   if (!hooks) {
     load_failed(hooks.error(), now);
-    return std::nullopt;
+    return false;
   }
   state_ = State::ready;
   version_ = tried_version_;
@@ -45,13 +45,20 @@ std::optional<Registration> Subchannel::loaded(const Result<std::string_view>& r
   attempts_left_ = load_attempts_max;
   // A busy proxy may send GOAWAY many times a second.
   load_at_ = now.mono + load_interval_max;
-  return *std::move(hooks);
+  hooks_ = *std::move(hooks);
+  return true;
 }
 
 void Subchannel::load_failed(const Error& error, Now now) {
   const Duration interval = context_.settings.auto_reconnect;
   const bool was_interrupted = error.code == Errc::refused || error.code == Errc::unreachable;
   needs_load_ = true;
+  if (hooks_ && error.code == Errc::limit_exceeded) {
+    // The server sheds load. If it counted as down, messages would bypass it.
+    if (!is_down()) state_ = State::ready;
+    load_at_ = now.mono + load_interval_max;
+    return;
+  }
   if (is_responding_ && (was_interrupted || error.code == Errc::timed_out)) return;
   if (was_interrupted && --attempts_left_ > 0) return;
   state_ = State::down;
@@ -63,7 +70,7 @@ void Subchannel::load_failed(const Error& error, Now now) {
 
 void Subchannel::observe(const Result<std::string_view>& response) {
   timeouts_ = !response && response.error().code == Errc::timed_out ? timeouts_ + 1 : 0;
-  if (response) is_responding_ = true;
+  if (response || response.error().code == Errc::limit_exceeded) is_responding_ = true;
   if (!takes(false)) return;
   if (response) {
     state_ = State::ready;

@@ -30,8 +30,8 @@ class Subchannel {
   Subchannel(const Context& context, PoolIndex index) : context_(context), index_(index) {}
 
   void load_if_due(Now now);
-  /// Takes the response to provider_call(). Returns the hooks if the server has loaded.
-  std::optional<Registration> loaded(const Result<std::string_view>& response, Now now);
+  /// Takes the response to provider_call(). Returns whether the server has loaded.
+  bool loaded(const Result<std::string_view>& response, Now now);
   /// Takes the response to any other call.
   void observe(const Result<std::string_view>& response);
   /// After a `graceful` end, by GOAWAY, calls do not wait for the next load.
@@ -46,6 +46,9 @@ class Subchannel {
   /// Why it is down.
   const std::string& error() const { return error_; }
   Version version() const { return version_; }
+  /// Of the last load, if any. An outage does not change them.
+  const std::optional<Registration>& hooks() const { return hooks_; }
+  bool has(Hook hook) const { return hooks_ && hooks_->contains(hook); }
 
  private:
   enum class State : std::uint8_t {
@@ -63,6 +66,7 @@ class Subchannel {
   State state_ = State::connecting;
   std::string error_;
   Version version_ = Version::v2;
+  std::optional<Registration> hooks_;
   int timeouts_ = 0;
 
   CallId provider_call_ = 0;

@@ -29,11 +29,15 @@ struct RecordingChannel final : Channel {
   void renew(PoolIndex) override { ++renewals; }
   std::size_t stream_limit(PoolIndex) const override { return streams; }
   void probe(CallId) override { ++probes; }
-  bool close_if_silent(CallId) override { return is_silent; }
+  bool close_if_silent(CallId) override {
+    ++silence_checks;
+    return is_silent;
+  }
 
   std::deque<Sent> sent;
   int renewals = 0;
   int probes = 0;
+  int silence_checks = 0;
   bool is_silent = false;
   std::size_t streams = 10000;
 };
