@@ -11,7 +11,7 @@ bool CallLimits::has_room(CallClass kind, PoolIndex index, std::size_t stream_li
   if (used.all >= stream_limit) return false;
   if (kind == CallClass::access) return running < access_max;
   if (used.all - used.access >= stream_limit - std::max<std::size_t>(stream_limit / 8, 1)) return false;
-  if (kind < CallClass::awaited_event) return running < window_;
+  if (kind < CallClass::awaited_event) return running < window_max;
   return running < events_max && used.events < stream_limit / 2;
 }
 
@@ -23,16 +23,12 @@ void CallLimits::began(const Call& call) {
   ++running_[static_cast<std::size_t>(call.kind)];
 }
 
-void CallLimits::ended(const Call& call, TimePoint now) {
+void CallLimits::ended(const Call& call) {
   Streams& used = streams_[call.sent_on];
   --used.all;
   if (call.kind == CallClass::access) --used.access;
   if (is_event(call.hook)) --used.events;
-  const bool was_full = running_[static_cast<std::size_t>(call.kind)]-- >= window_;
-  if (call.hook != Hook::message_publish) return;
-  const Duration latency = now - call.sent_at;
-  if (was_full && latency < timeout_ / 4) window_ = std::min(window_ + 1, window_max);
-  if (latency > timeout_ / 2) window_ = std::max(window_ - 1, window_min);
+  --running_[static_cast<std::size_t>(call.kind)];
 }
 
 }  // namespace meshmq::exhook

@@ -9,22 +9,19 @@
 
 namespace meshmq::exhook {
 
-/// A call that waits in the server's queue can time out, while one that waits here cannot. So messages have
-/// a window, which grows only while responses are prompt. Thread rule: one owner.
+/// Fixed limits. Messages also have a CongestionWindow. Thread rule: one owner.
 class CallLimits {
  public:
   static constexpr std::size_t access_max = 512;
   static constexpr std::size_t events_max = 128;
-  static constexpr std::size_t window_min = 128;
   static constexpr std::size_t window_max = 1024;
 
-  explicit CallLimits(const ServerSettings& settings)
-      : timeout_(settings.timeout), streams_(settings.pool_size) {}
+  explicit CallLimits(const ServerSettings& settings) : streams_(settings.pool_size) {}
 
   /// Events get half of the connection's `stream_limit`, and an eighth is reserved for access calls.
   bool has_room(CallClass kind, PoolIndex index, std::size_t stream_limit) const;
   void began(const Call& call);
-  void ended(const Call& call, TimePoint now);
+  void ended(const Call& call);
 
  private:
   struct Streams {
@@ -33,10 +30,8 @@ class CallLimits {
     std::size_t events = 0;
   };
 
-  const Duration timeout_;
   std::vector<Streams> streams_;
   std::array<std::size_t, static_cast<std::size_t>(CallClass::event) + 1> running_{};
-  std::size_t window_ = window_min;
 };
 
 }  // namespace meshmq::exhook

@@ -203,7 +203,7 @@ void HookServer::responded(CallId id, const Result<std::string_view>& response, 
 }
 
 void HookServer::end_attempt(Call& call, const Result<std::string_view>& response, Now now) {
-  limits_.ended(call, now.mono);
+  limits_.ended(call);
   pool_[call.sent_on].observe(response);
   using End = CongestionWindow::End;
   const End end = end_of(response);

@@ -44,7 +44,7 @@ TEST_F(HookServerTest, MessagesWaitForASlowServerAndTheirWindowFollowsItsLatency
   };
   EXPECT_EQ(running(), CongestionWindow::initial_size);
   EXPECT_EQ(serve(10ms, 9), CallLimits::window_max);
-  EXPECT_LT(serve(3s, 2), CallLimits::window_min);
+  EXPECT_LT(serve(3s, 2), 128U);
   EXPECT_EQ(status().total().failed, 0U);
 }
 

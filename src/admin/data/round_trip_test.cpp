@@ -199,7 +199,8 @@ class BackedUpNode final : public testing::ContextTest {
   Random random_;
 };
 
-// Not exported: delayed messages, traces, topic metrics, login tokens, keys of mock salts, pins and Sparkplug births.
+// Not exported: delayed messages, traces, topic metrics, login tokens, keys of mock salts, pins
+// and Sparkplug births.
 static_assert(cluster::shared_tables.size() == 14 + 7, "add the new table to the export and to BackedUpNode");
 
 TEST(BackupRoundTrip, EveryTableComesBackEqual) {
