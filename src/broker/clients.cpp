@@ -193,6 +193,10 @@ Channel* Clients::connected(std::string_view client_id) {
 }
 
 bool Clients::kick(std::string_view client_id, Now now) {
+  if (const auto staged = world_.staging.find(client_id); staged != world_.staging.end()) {
+    staged->second.emplace_back([this, id = staged->first](Now at) { (void)kick(id, at); });
+    return true;
+  }
   Session* session = world_.sessions.find(client_id);
   if (session == nullptr || session->kind != SessionKind::client) return false;
   if (session->online) {

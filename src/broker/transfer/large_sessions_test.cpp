@@ -66,6 +66,14 @@ TEST_F(LargeSessions, AMoveWaitsForTheClusterAndItsClientForTheMove) {
   EXPECT_EQ(subscriptions(), filters);
 }
 
+TEST_F(LargeSessions, AKickEndsASessionThatIsStillArriving) {
+  begin_move();
+  EXPECT_TRUE(h->broker.clients().kick("a", h->now));
+  cluster_answers();
+  EXPECT_TRUE(imported);
+  EXPECT_FALSE(h->broker.clients().has_session("a"));
+}
+
 TEST_F(LargeSessions, ACrashLeavesNoPartOfAnArrivingSession) {
   begin_move();
   crash(config);
