@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "exhook/channel.hpp"
+#include "exhook/congestion_window.hpp"
 #include "exhook/responses.hpp"
 
 namespace meshmq::exhook {
@@ -40,6 +41,7 @@ struct Call {
   // --- of its attempts
   PoolIndex sent_on = 0;
   TimePoint sent_at{};
+  CongestionWindow::Ticket ticket{};
   int refusals = 0;
   int interruptions = 0;
   std::optional<TimePoint> probed_at{};

@@ -4,65 +4,49 @@
 
 namespace meshmq::exhook {
 
-void CongestionWindow::began(TimePoint now) {
-  if (active_++ != 0) return;
-  progress_at_ = now;
-  probes_ = 0;
+CongestionWindow::Ticket CongestionWindow::began(TimePoint now) {
+  if (now - needed_at_ > 2 * timeout_) size_ = unlimited;
+  return {now, ++sent_, answered_, ++running_};
 }
 
-void CongestionWindow::ended(TimePoint sent_at, End end, TimePoint now) {
-  if (sent_at < stragglers_before_) return;
-  const bool was_full = active_-- >= size_;
+bool CongestionWindow::ended(const Ticket& ticket, End end, TimePoint now) {
+  const bool was_full = running_-- >= size_;
+  if (was_full) needed_at_ = now;
+  if (end == End::shed) shrink(running_, now);
   if (end == End::answered) {
-    newest_answered_ = std::max(newest_answered_, sent_at);
-    progress_at_ = now;
-    probes_ = 0;
-    adapt(now - sent_at, was_full, now);
-  } else if (end == End::shed) {
-    shedding_until_ = now + timeout_;
-    size_ = std::min(size_, std::max(active_, size_ / 2) + 1);
-    shrink();
-  } else if (end == End::timed_out) {
-    if (was_full) overloaded_until_ = now + 12 * timeout_;
-    shrink();
+    ++answered_;
+    const Duration latency = now - ticket.sent_at;
+    if (latency > timeout_ / 2) {
+      slow_answer_at_ = now;
+    } else {
+      newest_prompt_ = std::max(newest_prompt_, ticket.sequence);
+    }
+    if (was_full) grow(latency, now);
   }
+  if (end != End::timed_out) return false;
+  // A queue also delays the calls before this one, and lets no later one through. Otherwise the call hung.
+  if (newest_prompt_ > ticket.sequence) return false;
+  // Calls from before the last reduction say nothing about the new size.
+  if (ticket.sent_at > shrunk_at_) {
+    if (slow_answer_at_ <= ticket.sent_at) return false;
+    shrink((answered_ - ticket.answered) / 2, now);
+  }
+  return ticket.running > size_;
 }
 
-void CongestionWindow::adapt(Duration latency, bool was_full, TimePoint now) {
-  latency_ = latency;
-  // A call that runs alone shows what the handler itself takes.
-  base_latency_ = active_ == 0 ? latency : std::min(base_latency_, latency);
-  const bool has_queued = latency > base_latency_ * 5 / 4;
-  if (has_queued && latency > timeout_ / 2) {
-    // Once for each round trip: calls that were sent earlier say nothing about the new size.
-    if (now - latency < reduced_at_) return;
-    reduced_at_ = now;
-    size_ = std::max<std::size_t>(std::min(size_, active_ + 1) / 2, 1);
-    return;
-  }
-  const bool is_prompt = latency < timeout_ / 4;
-  if (!was_full || (!is_prompt && now < overloaded_until_)) return;
-  // The size doubles with each round trip, or grows by one when the server is near its limit.
-  const bool is_near_limit = now < shedding_until_ || (has_queued && !is_prompt);
+/// The size doubles with each round trip, or grows by one when the server is near its limit.
+void CongestionWindow::grow(Duration latency, TimePoint now) {
+  if (latency > timeout_ * 3 / 4) return;
+  const bool is_near_limit = latency > timeout_ / 4 || now - shrunk_at_ < timeout_;
   if (is_near_limit && ++credit_ < size_) return;
   credit_ = 0;
   ++size_;
 }
 
-void CongestionWindow::shrink() {
-  if (size_ > 1) --size_;
+void CongestionWindow::shrink(std::size_t size, TimePoint now) {
+  size_ = std::clamp<std::size_t>(size, 1, size_);
   credit_ = 0;
-}
-
-void CongestionWindow::tick(const std::map<CallId, Call*>& running, TimePoint now) {
-  if (active_ == 0) return;
-  const TimePoint overdue = now - 2 * latency_;
-  stragglers_before_ = std::max(stragglers_before_, std::min(newest_answered_, overdue));
-  active_ = static_cast<std::size_t>(std::ranges::count_if(running, [this](const auto& entry) {
-    return entry.second->kind == kind_ && entry.second->sent_at >= stragglers_before_;
-  }));
-  const Duration probe_interval = std::max(timeout_ / 50, Duration(1));
-  if (overdue > progress_at_) probes_ = static_cast<std::size_t>((overdue - progress_at_) / probe_interval);
+  shrunk_at_ = needed_at_ = now;
 }
 
 }  // namespace meshmq::exhook

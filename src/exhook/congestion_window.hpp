@@ -2,46 +2,49 @@
 // How many messages a hook server can take without queueing them until they time out.
 
 #include <cstddef>
-#include <map>
+#include <cstdint>
 
-#include "exhook/call_queue.hpp"
+#include "base/time.hpp"
 
 namespace meshmq::exhook {
 
-/// Estimates the server's capacity, within the bounds of CallLimits. A slow call that a later one has
-/// overtaken is a straggler: it is not in the server's queue, so it does not count. Thread rule: one owner.
+/// Sets no limit until calls are shed or time out in the server's queue, because latency alone does not tell
+/// a queue from a slow handler. Thread rule: one owner.
 class CongestionWindow {
  public:
-  static constexpr std::size_t initial_size = 5;
-
   enum class End : std::uint8_t { answered, timed_out, shed, other };
 
-  CongestionWindow(CallClass kind, Duration timeout)
-      : kind_(kind), timeout_(timeout), latency_(timeout / 8) {}
+  /// The state when a call was sent.
+  struct Ticket {
+    TimePoint sent_at{};
+    std::uint64_t sequence = 0;
+    std::uint64_t answered = 0;
+    std::size_t running = 0;  ///< including this call
+  };
 
-  bool has_room() const { return active_ < size_ + probes_; }
-  void began(TimePoint now);
-  void ended(TimePoint sent_at, End end, TimePoint now);
-  void tick(const std::map<CallId, Call*>& running, TimePoint now);
+  explicit CongestionWindow(Duration timeout) : timeout_(timeout) {}
+
+  bool has_room() const { return running_ < size_; }
+  Ticket began(TimePoint now);
+  /// True: the call timed out because too many were sent, so it deserves another attempt.
+  bool ended(const Ticket& ticket, End end, TimePoint now);
 
  private:
-  void adapt(Duration latency, bool was_full, TimePoint now);
-  void shrink();
+  static constexpr std::size_t unlimited = SIZE_MAX;
 
-  const CallClass kind_;
+  void grow(Duration latency, TimePoint now);
+  void shrink(std::size_t size, TimePoint now);
+
   const Duration timeout_;
-  std::size_t size_ = initial_size;
-  std::size_t active_ = 0;  ///< running calls other than stragglers
-  std::size_t probes_ = 0;  ///< extra room while nothing is answered, because all active calls may hang
+  std::size_t size_ = unlimited;
+  std::size_t running_ = 0;
   std::size_t credit_ = 0;  ///< responses towards the next step of slow growth
-  Duration latency_;        ///< of the last response
-  Duration base_latency_ = timeout_;
-  TimePoint progress_at_{};
-  TimePoint newest_answered_{};  ///< when that call was sent
-  TimePoint stragglers_before_{};
-  TimePoint reduced_at_{};
-  TimePoint shedding_until_{};
-  TimePoint overloaded_until_{};
+  std::uint64_t sent_ = 0;
+  std::uint64_t answered_ = 0;
+  std::uint64_t newest_prompt_ = 0;  ///< the sequence of the newest call answered within half of the timeout
+  TimePoint slow_answer_at_{};
+  TimePoint shrunk_at_{};
+  TimePoint needed_at_{};  ///< when the limit last had an effect
 };
 
 }  // namespace meshmq::exhook

@@ -68,10 +68,20 @@ void HookServer::handle_loaded(Subchannel& subchannel, const Result<std::string_
                static_cast<int>(subchannel.version()), hooks.size());
     }
     status_.version = subchannel.version();
+    warn_of_lost_hooks(hooks);
     status_.hooks = std::move(hooks);
     for (const auto& entry : status_.hooks) status_.counters.try_emplace(entry.first);
   }
   update_health(now);
+}
+
+void HookServer::warn_of_lost_hooks(const Registration& remaining) const {
+  for (const auto& entry : status_.hooks) {
+    if (remaining.contains(entry.first)) continue;
+    log_.log(LogLevel::warning,
+             "The hook {} of the server {} is no longer called: no connected replica registers it",
+             name_of(entry.first), status_.settings.name);
+  }
 }
 
 void HookServer::update_health(Now now) {
@@ -168,7 +178,7 @@ void HookServer::send(Call& call, PoolIndex index, Now now) {
   call.sent_at = now.mono;
   call.probed_at.reset();
   limits_.began(call);
-  if (CongestionWindow* window = window_of(call.kind)) window->began(now.mono);
+  if (CongestionWindow* window = window_of(call.kind)) call.ticket = window->began(now.mono);
   running_.emplace(call.id, &call);
   const Version version = pool_[call.sent_on].version();
   const std::string amended =
@@ -204,11 +214,17 @@ void HookServer::responded(CallId id, const Result<std::string_view>& response, 
 
 void HookServer::end_attempt(Call& call, const Result<std::string_view>& response, Now now) {
   limits_.ended(call);
-  pool_[call.sent_on].observe(response);
   using End = CongestionWindow::End;
   const End end = end_of(response);
-  if (CongestionWindow* window = window_of(call.kind)) window->ended(call.sent_at, end, now.mono);
+  CongestionWindow* window = window_of(call.kind);
+  const bool was_excess = window != nullptr && window->ended(call.ticket, end, now.mono);
   HookTimes& times = times_[call.hook];
+  if (was_excess && ++call.interruptions < attempts_max) {
+    // The server is busy with calls that will time out, so its silence must not fail those that wait.
+    responded_at_ = times.responded_at = now.mono;
+    return queue_.put_back(call);
+  }
+  pool_[call.sent_on].observe(response);
   if (end == End::answered || end == End::shed) responded_at_ = times.responded_at = now.mono;
   if (end == End::timed_out) times.timed_out_at = now.mono;
   if (response) times.succeeded_on = call.sent_on;
@@ -292,8 +308,6 @@ void HookServer::tick(Now now) {
   queue_.overtake(now.mono, now.mono);
   // Queued calls come first, or they would be sent as the running ones make room.
   expire_queued(now);
-  client_window_.tick(running_, now.mono);
-  api_window_.tick(running_, now.mono);
   watch_running(now);
   for (Subchannel& subchannel : pool_) {
     if (!stopped_) subchannel.load_if_due(now);

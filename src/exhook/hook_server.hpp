@@ -49,6 +49,7 @@ class HookServer {
   };
 
   void handle_loaded(Subchannel& subchannel, const Result<std::string_view>& response, Now now);
+  void warn_of_lost_hooks(const Registration& remaining) const;
   void update_health(Now now);
   bool is_down() const { return !status_.up && status_.is_known(); }
   /// The next subchannel from `home` on that takes such calls now, and has `hook` if one is given.
@@ -72,8 +73,8 @@ class HookServer {
   ServerStatus status_;
   CallMeter meter_{status_, log_};
   CallLimits limits_{status_.settings};
-  CongestionWindow client_window_{CallClass::message, status_.settings.timeout};
-  CongestionWindow api_window_{CallClass::unordered_message, status_.settings.timeout};
+  CongestionWindow client_window_{status_.settings.timeout};
+  CongestionWindow api_window_{status_.settings.timeout};
   CallQueue queue_;
   std::vector<Subchannel> pool_;
   std::map<CallId, Call*> running_;

@@ -32,7 +32,7 @@ TEST_F(HookServerTest, AMessageOvertakesItsClientsEventsInsteadOfTimingOut) {
   EXPECT_EQ(status().total().succeeded, 22U);
 }
 
-TEST_F(HookServerTest, MessagesWaitForASlowServerAndTheirWindowFollowsItsLatency) {
+TEST_F(HookServerTest, MessagesWaitForASlowServerAndLatencyAloneLimitsNothing) {
   add_loaded();
   submit_each(Hook::message_publish, 6000);
   const auto serve = [&](Duration latency, int rounds) {
@@ -42,22 +42,21 @@ TEST_F(HookServerTest, MessagesWaitForASlowServerAndTheirWindowFollowsItsLatency
     }
     return running();
   };
-  EXPECT_EQ(running(), CongestionWindow::initial_size);
-  EXPECT_EQ(serve(10ms, 9), CallLimits::window_max);
-  EXPECT_LT(serve(3s, 2), 128U);
+  EXPECT_EQ(serve(10ms, 1), CallLimits::window_max);
+  EXPECT_EQ(serve(3s, 2), CallLimits::window_max);
   EXPECT_EQ(status().total().failed, 0U);
 }
 
 TEST_F(HookServerTest, MessagesDoNotQueueUpBehindAHandlerThatHangs) {
   add_loaded();
-  submit_each(Hook::message_publish, 1000);
+  submit_each(Hook::message_publish, 2000);
   wait(4s);
   submit(Hook::client_connected);
   respond_to_last();
   wait(1s);
   wait(100ms);
   EXPECT_LT(running(), 50U);
-  EXPECT_EQ(outcomes().size() + running(), 1001U) << "only probes and the reload are left";
+  EXPECT_EQ(outcomes().size() + running(), 2001U) << "only a few calls and the reload are left";
 }
 
 TEST_F(HookServerTest, AnAccessCallWaitsForItsClientsEventsButNotForEverAndHoldsNothingUp) {
@@ -75,8 +74,6 @@ TEST_F(HookServerTest, AnAccessCallWaitsForItsClientsEventsButNotForEverAndHolds
 
 TEST_F(HookServerTest, LoginsFindAStreamWithinThePeersLimit) {
   add_loaded();
-  for (int i = 0; i < 100; ++i) submit(Hook::message_publish);
-  while (running() != 0) respond();  // opens the congestion window
   channels[0].streams = 16;
   submit_each(Hook::client_connected, 100);
   submit_each(Hook::client_authenticate, 100);
@@ -172,6 +169,8 @@ TEST_F(HookServerTest, AHookOfOneReplicaAppliesToAllClientsAndFailsClosed) {
   EXPECT_EQ(outcomes().at(0).verdict, Verdict::failed);
   respond(registration("message.publish"));
   EXPECT_FALSE(status().handles(Hook::client_authenticate));
+  EXPECT_NE(warnings.text.find("The hook client.authenticate"), std::string::npos);
+  EXPECT_EQ(warnings.text.find("The hook message.publish"), std::string::npos);
 }
 
 TEST_F(HookServerTest, RetriesVisitTheOtherConnections) {

@@ -23,7 +23,7 @@ class HookOverloadTest : public DispatcherTest {
       fail(Errc::limit_exceeded, "gRPC status 8: Concurrent RPC limit exceeded!");
 };
 
-TEST_F(HookOverloadTest, MessagesDoNotTimeOutInTheServersQueue) {
+TEST_F(HookOverloadTest, MessagesDoNotFailInTheServersQueue) {
   add_loaded();
   publish(800);
   EXPECT_LT(serve(16, 1s), 55s);
@@ -42,6 +42,45 @@ TEST_F(HookOverloadTest, AUniformlySlowServerGetsManyCallsAtOnce) {
   publish(500);
   EXPECT_LT(serve(1000, 3s), 30s);
   EXPECT_EQ(status().total().succeeded, 500U);
+}
+
+TEST_F(HookOverloadTest, AServerThatSlowsDownChecksEverythingAndTheLimitLapses) {
+  add_loaded();
+  for (const Duration latency : {30ms, 1000ms}) {
+    publish(200);
+    serve(10, latency);
+  }
+  EXPECT_EQ(status().total().succeeded, 400U);
+  wait(11s);
+  publish(200);
+  EXPECT_EQ(running(), 200U);
+}
+
+TEST_F(HookOverloadTest, SlowHandlersDelayNobodyAndOvertakenCallsFailAtTheirTimeout) {
+  add_loaded();
+  publish(1);
+  respond();
+  publish(60);
+  wait(3s);
+  respond();
+  publish(1);
+  ASSERT_EQ(running(), 60U);
+  std::swap(channels[0].sent.front(), channels[0].sent.back());
+  respond();
+  wait(2s);
+  EXPECT_EQ(status().total().failed, 59U);
+}
+
+TEST_F(HookOverloadTest, TheRestOfABurstIsRepeatedWithoutAnotherReduction) {
+  add_loaded();
+  publish(100);
+  wait(3s);
+  for (int i = 0; i < 20; ++i) respond();
+  wait(1s);
+  publish(20);
+  for (int i = 0; i < 6; ++i) wait(1s);
+  EXPECT_EQ(running(), 10U);
+  EXPECT_EQ(status().total().failed, 0U);
 }
 
 TEST_F(HookOverloadTest, AFewHangingCallsDoNotBlockTheOthers) {

@@ -42,6 +42,13 @@ struct RecordingChannel final : Channel {
   std::size_t streams = 10000;
 };
 
+struct RecordedWarnings final : LogSink {
+  bool enabled(LogLevel level) const override { return level >= LogLevel::warning; }
+  void write(LogLevel, std::string_view line, const LogContext&) override { text += line; }
+
+  std::string text;
+};
+
 inline std::string registration(std::string_view hook, std::string_view filter = "#") {
   return Writer().bytes(1, Writer().text(1, hook).text(2, filter).take()).take();
 }
@@ -88,7 +95,8 @@ class DispatcherTest : public ::testing::Test {
   Now now{TimePoint(1h)};
   std::uint64_t tokens = 0;
   std::deque<RecordingChannel> channels;
-  Dispatcher dispatcher{{}, Logger()};
+  RecordedWarnings warnings;
+  Dispatcher dispatcher{{}, Logger(&warnings)};
 };
 
 }  // namespace meshmq::exhook::testing
