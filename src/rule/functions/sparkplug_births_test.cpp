@@ -90,6 +90,24 @@ TEST_F(SparkplugBirthsTest, AnotherClientsNewerAndDifferentBirthEndsTheAliasesIn
   EXPECT_EQ(store("", "heat", 6), 0U);
 }
 
+TEST_F(SparkplugBirthsTest, OnlyADifferentMeaningContradictsABirth) {
+  std::uint64_t time = 0;
+  const auto store = [&](const char* client, const std::string& metrics) {
+    const std::string key = SparkplugTopic::parse("spBv1.0/g/NBIRTH/n")->key(client);
+    const auto declared = SparkplugBirth::declarations_of(encoded(metrics), bytes_max);
+    births.set_stored(key, std::make_shared<const SparkplugBirth>(key, *declared), ++time, true);
+    read("m.name");
+    return births.take_unresolved();
+  };
+  const std::string heat = R"({"alias":1,"datatype":1,"name":"heat"})";
+  const std::string flow = R"({"alias":2,"datatype":1,"name":"flow"})";
+  store("", heat + "," + flow);
+  EXPECT_EQ(store("b", flow + "," + heat), 0U);
+  EXPECT_EQ(store("b", heat + R"(,{"alias":3,"name":"extra"})"), 0U);
+  EXPECT_EQ(store("b", ""), 0U);
+  EXPECT_EQ(store("b", R"({"datatype":5,"name":"heat"})"), 1U);
+}
+
 TEST_F(SparkplugBirthsTest, ADroppedBirthStillEndsTheOldAliases) {
   for (const std::string& bad : {std::string("\x12\x05"), declaring(std::string(bytes_max / 4, 'x'))}) {
     observe(declaring("heat"));
