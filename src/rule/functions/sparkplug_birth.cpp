@@ -154,6 +154,27 @@ const SparkplugBirth::Metric* SparkplugBirth::find(const Metric* parent, std::ui
   return search(by_alias_, parent, &Metric::alias, alias);
 }
 
+bool SparkplugBirth::conflicts_with(const SparkplugBirth& other) const {
+  if (declarations_ == other.declarations_) return false;
+  // For each position here, the metric of the same name in `other`. Position 0 is the top level.
+  std::vector<const Metric*> matches{nullptr};
+  const auto is_comparable = [&](const Metric& own) {
+    return own.parent == 0 || matches[own.parent] != nullptr;
+  };
+  for (const Metric& own : metrics_) {
+    if (own.parent >= matches.size()) return true;
+    const Metric* named = is_comparable(own) ? other.find(matches[own.parent], own.name) : nullptr;
+    if (named != nullptr && (named->datatype != own.datatype || named->template_ref != own.template_ref))
+      return true;
+    matches.push_back(named);
+  }
+  return std::ranges::any_of(by_alias_, [&](std::uint32_t index) {
+    const Metric& own = metrics_[index];
+    const Metric* aliased = is_comparable(own) ? other.find(matches[own.parent], own.alias) : nullptr;
+    return aliased != nullptr && aliased->name != own.name;
+  });
+}
+
 std::size_t SparkplugBirth::footprint() const {
   return birth_overhead_bytes + key_.size() + declarations_.size() + metrics_.size() * metric_overhead_bytes;
 }

@@ -46,6 +46,8 @@ class SparkplugBirth {
   /// Among the members of the template `parent`, or at the top level if that is null.
   const Metric* find(const Metric* parent, std::string_view name) const;
   const Metric* find(const Metric* parent, std::uint64_t alias) const;
+  /// Whether an alias or a name that both births declare differs in meaning.
+  bool conflicts_with(const SparkplugBirth& other) const;
 
   const std::string& key() const { return key_; }
   const std::string& declarations() const { return declarations_; }

@@ -1,6 +1,5 @@
 #include "rule/functions/sparkplug_births.hpp"
 
-#include "base/bytes.hpp"
 #include "rule/sql/limits.hpp"
 
 namespace meshmq::rule {
@@ -11,30 +10,6 @@ namespace {
 constexpr std::size_t birth_key_bytes_max = 60'000;
 /// Bounds the work for an edge node that takes a new client ID at each connection.
 constexpr int rival_publishers_max = 16;
-
-/// Whether an alias or a name that both births declare differs in meaning.
-bool births_conflict(const SparkplugBirth& one, const SparkplugBirth& other) {
-  if (one.declarations() == other.declarations()) return false;
-  // For each position in `one`, the metric of the same name in `other`. Position 0 is the top level.
-  std::vector<const SparkplugBirth::Metric*> matches{nullptr};
-  for (ByteReader r(one.declarations()); !r.at_end();) {
-    const std::uint64_t parent = r.varint();
-    const std::uint64_t datatype = r.varint();
-    const bool has_alias = r.u8() != 0;
-    const std::uint64_t alias = has_alias ? r.varint() : 0;
-    const std::string_view name = r.bytes(r.varint());
-    const std::string_view template_ref = r.bytes(r.varint());
-    if (!r.ok() || parent >= matches.size()) return true;
-    matches.push_back(nullptr);
-    if (parent != 0 && matches[parent] == nullptr) continue;
-    const auto* named = other.find(matches[parent], name);
-    const auto* aliased = has_alias ? other.find(matches[parent], alias) : nullptr;
-    if (aliased != nullptr && aliased->name != name) return true;
-    if (named != nullptr && (named->datatype != datatype || named->template_ref != template_ref)) return true;
-    matches.back() = named;
-  }
-  return false;
-}
 
 /// If two clients, such as redundant gateways, publish conflicting births on one topic, the older birth
 /// may be outdated, so it is emptied. It never takes the newer one's names.
@@ -47,7 +22,7 @@ void end_contradicted_births(Entries& entries, const std::string& key) {
   for (int n = 0; n < rival_publishers_max && it != entries.end() && it->first.starts_with(edge_node); ++n) {
     const std::string publisher(it->first.substr(0, it->first.rfind('\0')));
     const auto rival = entries.find((publisher + '\0').append(device));
-    if (rival != entries.end() && births_conflict(*added.birth, *rival->second.birth)) {
+    if (rival != entries.end() && added.birth->conflicts_with(*rival->second.birth)) {
       auto older = rival->second.time < added.time ? rival->second : added;
       entries.erase(older.birth->key());
       older.birth = std::make_shared<const SparkplugBirth>(older.birth->key(), "");
