@@ -50,6 +50,8 @@ NO_EFFECT_ON_RIGHTS = [
     "web.hook.ssl.*",
     # These need a gRPC server, and are tested in test_exhook_faults.py.
     "exhook.server.*.ssl.*",
+    # This needs one too, and is tested in test_exhook_meanings.py.
+    "exhook.v1_anonymous_result",
     # Needs a token with an empty attribute, and is tested in test_client_attributes.py.
     "zone.*.mountpoint_allow_empty",
     # These need the files of EMQX 5, and are tested in test_pins.py.

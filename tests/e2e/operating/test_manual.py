@@ -3,7 +3,8 @@
 import itertools
 import re
 
-from harness import BROKEN, SceneTest, main
+from harness import BROKEN, SceneTest, eventually, main
+from rest_api import Api
 from support.manual_pages import ROOT, Machine, steps_of
 
 # What a reader does at the first login to the dashboard. It disables the default API secret.
@@ -77,7 +78,7 @@ def expand(name):
 
 class Reference(SceneTest):
     def test_the_reference_lists_exactly_the_metrics_of_a_node(self):
-        # Some metrics exist only with a backend or a certificate.
+        # Some metrics exist only with a backend, a certificate or a Sparkplug birth.
         host = self.scene.host(alone=True)
         certificate, key = self.scene.directory / "cert.pem", self.scene.directory / "key.pem"
         request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost"
@@ -90,12 +91,16 @@ class Reference(SceneTest):
             "listener.ssl.external.keyfile": key,
         }
         node = self.scene.node(host, settings=settings).start()
+        node.ctl("rules", "create", 'SELECT spb_decode(payload) AS p FROM "spBv1.0/#"', "[]", "-i", "births")
+        Api(node).raw("POST", "/api/v4/mqtt/publish", {"topic": "spBv1.0/plant/NBIRTH/gateway"})
+        eventually(lambda: "sparkplug" in node.ctl("broker", "metrics").out, "the birth is counted")
+        node.ctl("rules", "delete", "births")
         page = node.host.run(["curl", "-sSf", "http://127.0.0.1:18083/metrics"]).stdout
         served = set(re.findall(r"^# TYPE (\S+)", page, re.MULTILINE))
 
         reference = (ROOT / "docs/reference/metrics.md").read_text().replace("<backend>", "http")
         listed = {name for row in re.findall(r"^\| `(meshmq_\S+)` \|", reference, re.MULTILINE) for name in expand(row)}
-        listed = {name for name in listed if "<hook>" not in name}  # see test_exhook.py
+        listed = {name for name in listed if "<server>" not in name}  # see rules/test_exhook*.py
         self.assertEqual(sorted(served - listed), [], "missing in docs/reference/metrics.md")
         self.assertEqual(sorted(listed - served), [], "in docs/reference/metrics.md, but not served")
 
