@@ -39,6 +39,7 @@ meshmq_sim_test(clocks_of_four OPTIONS --clocks --nodes 4 FIXED 3804)
 meshmq_sim_test(race SEEDS 20 OPTIONS --race)
 meshmq_sim_test(restarts SEEDS 60 OPTIONS --restarts)
 meshmq_sim_test(combined SEEDS 1000 FIXED 19609 OPTIONS --combined)
+meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish,qos2,wills)
 meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all)
 # These scenarios depend on a race that only some seeds meet.
 meshmq_sim_test(stop_beside_paused_node SEEDS 200 OPTIONS --regression stop_beside_paused_node)

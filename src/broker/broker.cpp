@@ -210,6 +210,7 @@ void Broker::tick(Now now) {
   parts_->world.flapping.tick(now.mono);
   parts_->pacing.tick(now);
   parts_->publishing.release_held(now);
+  parts_->hooking.tick(now);
   parts_->life.tick(now);
   if (parts_->world.paced.tick(now)) ++parts_->world.metrics.session_jobs_overdue;
   for (const ConnId hung : parts_->world.shared.stranded().tick(now))

@@ -46,7 +46,7 @@ void Publishing::apply_rules(const mqtt::Message& message, const Entry& entry, P
   if (events.has_outputs()) emit_events(now);
   if (events.rules().evaluate(publish_event(message, entry.client(message)), outputs_)) result.matched = true;
   if (outputs_.empty()) return;
-  add_result(result, emit(outputs_, token, now));
+  add_result(result, emit(outputs_, token, now, message.will() != mqtt::WillKind::none));
   outputs_.clear();
 }
 
@@ -64,14 +64,14 @@ void Publishing::submit(const RuleOutputs& outputs, bool acknowledged, Completio
   submitted_.emplace(token, Submitted{Origin::rule, std::move(done)});
 }
 
-RouteResult Publishing::emit(const RuleOutputs& outputs, PublishToken token, Now now) {
+RouteResult Publishing::emit(const RuleOutputs& outputs, PublishToken token, Now now, bool of_will) {
   RouteResult sum;
   for (const mqtt::MessagePtr& output : outputs) {
     const PublishToken own = output->qos() == mqtt::QoS::at_most_once ? PublishToken() : token;
     if (is_lane(output->topic())) {
       add_result(sum, enqueue_record(output, own, now));
     } else {
-      const auto held = hooking_ != nullptr ? hooking_->hold_output(output, own, now) : std::nullopt;
+      const auto held = hooking_ != nullptr ? hooking_->hold_output(output, own, of_will, now) : std::nullopt;
       add_result(sum, held ? *held : republish(output, own, now));
     }
   }

@@ -120,7 +120,7 @@ bool Hooking::holds(const mqtt::MessageParts& parts, Origin origin, const Publis
 }
 
 std::optional<RouteResult> Hooking::hold_output(const mqtt::MessagePtr& message, PublishToken token,
-                                                Now now) {
+                                                bool of_will, Now now) {
   const std::string_view topic = message->topic();
   PublishTarget target{topic};
   if (!intercepts_outputs_ || !PublishChecks(world_).take_delay(target, now) ||
@@ -128,19 +128,28 @@ std::optional<RouteResult> Hooking::hold_output(const mqtt::MessagePtr& message,
     return std::nullopt;
   const bool awaited = token != PublishToken();
   if (awaited) world_.node.router.hold(token);
-  if (awaited || has_room(now)) {
-    mqtt::MessageParts shown = message->parts();
-    shown.topic = target.topic;
-    outputs_[++last_id_] = {token, message, std::string(topic.substr(0, topic.size() - target.topic.size()))};
-    held_bytes_ += hooked_bytes(*message);
-    // One rule or bridge carries the messages of many devices, so only each topic keeps its order.
-    const std::string sequence = std::string(shown.publisher).append(1, '\0').append(shown.topic);
-    world_.hooks->ask(last_id_, {.client_id = sequence}, mqtt::Message::make(shown), false);
-  }
+  if (awaited || has_room(now))
+    ask_about({token, message, std::string(topic.substr(0, topic.size() - target.topic.size())), of_will});
   const bool congested =
       outputs_.size() >= hooked_outputs_max || (!outputs_.empty() && held_bytes_ >= hooked_bytes_max / 2);
   return RouteResult{
       .settled = !awaited, .congested = congested, .bottleneck = congested ? hook_bottleneck : 0};
+}
+
+void Hooking::ask_about(HeldOutput held) {
+  held_bytes_ += hooked_bytes(*held.original);
+  const HeldOutput& output = outputs_[++last_id_] = std::move(held);
+  mqtt::MessageParts shown = output.original->parts();
+  shown.topic.remove_prefix(output.delay_prefix.size());
+  // One rule or bridge carries the messages of many devices, so only each topic keeps its order.
+  const std::string sequence = std::string(shown.publisher).append(1, '\0').append(shown.topic);
+  world_.hooks->ask(last_id_, {.client_id = sequence}, mqtt::Message::make(shown), output.of_will);
+}
+
+void Hooking::tick(Now now) {
+  if (retries_.empty() || now.mono < next_retry_) return;
+  next_retry_ = now.mono + std::chrono::seconds(1);
+  for (HeldOutput& held : std::exchange(retries_, {})) ask_about(std::move(held));
 }
 
 bool Hooking::has_room(Now now) {
@@ -220,6 +229,19 @@ void Hooking::resume(HeldSubmission held, HookAnswer answer, Now now) {
 
 void Hooking::resume(HeldOutput held, HookAnswer answer, Now now) {
   held_bytes_ -= hooked_bytes(*held.original);
+  // A copy of a will is treated like the will itself.
+  if (held.of_will && answer.action == HookAnswer::Action::refuse)
+    answer.action = HookAnswer::Action::publish;
+  if (answer.action == HookAnswer::Action::refuse && publishing_.is_beyond_refusal(held.token)) {
+    retries_.push_back(std::move(held));
+  } else {
+    settle(std::move(held), std::move(answer), now);
+  }
+  if (outputs_.empty() || (outputs_.size() <= hooked_outputs_max / 2 && held_bytes_ < hooked_bytes_max / 4))
+    publishing_.resume_publishers(hook_bottleneck);
+}
+
+void Hooking::settle(HeldOutput held, HookAnswer answer, Now now) {
   const bool awaited = held.token != PublishToken();
   const std::string topic = held.delay_prefix.append(answer.message->topic());
   check_new_topic(world_.config, held.original->topic(), topic, answer);
@@ -234,8 +256,6 @@ void Hooking::resume(HeldOutput held, HookAnswer answer, Now now) {
           now);
   }
   if (awaited) world_.node.router.release(held.token);
-  if (outputs_.empty() || (outputs_.size() <= hooked_outputs_max / 2 && held_bytes_ < hooked_bytes_max / 4))
-    publishing_.resume_publishers(hook_bottleneck);
 }
 
 void Hooking::publish_output(const HeldOutput& held, std::string_view topic, const mqtt::Message& changed,
@@ -245,8 +265,8 @@ void Hooking::publish_output(const HeldOutput& held, std::string_view topic, con
   parts.payload = changed.payload();
   parts.qos = changed.qos();
   parts.created_at = now.wall;
-  // It has lost its place in its sequence: see kept_id().
-  parts.sequenced = parts.qos != mqtt::QoS::at_least_once;
+  // It has lost its place in its sequence, but keeps its ID: after a crash, the rule makes the same one again.
+  parts.sequenced = parts.qos == mqtt::QoS::at_most_once;
   if (parts.sequenced) parts.id = world_.next_message_id();
   (void)publishing_.republish(mqtt::Message::make(parts),
                               parts.qos == mqtt::QoS::at_most_once ? PublishToken() : held.token, now);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "broker/channel/connect/closing.hpp"
 #include "broker/channel/publish/publishing.hpp"
@@ -27,7 +28,9 @@ class Hooking final : private EventListener {
   bool holds(Channel& channel, const mqtt::Publish& packet, const PublishTarget& target, Now now);
   bool holds(const mqtt::MessageParts& parts, Origin origin, const Publishing::Completion& done, Now now);
   /// For a message of a rule or a bridge; nothing if it is not held. `token` stays unsettled meanwhile.
-  std::optional<RouteResult> hold_output(const mqtt::MessagePtr& message, PublishToken token, Now now);
+  std::optional<RouteResult> hold_output(const mqtt::MessagePtr& message, PublishToken token, bool of_will,
+                                         Now now);
+  void tick(Now now);
   void answered(std::uint64_t token, HookAnswer answer, Now now);
   /// Whether a message is held that no client would send again.
   bool holds_submitted() const { return !submitted_.empty() || !outputs_.empty(); }
@@ -53,12 +56,15 @@ class Hooking final : private EventListener {
     PublishToken token;
     mqtt::MessagePtr original{};
     std::string delay_prefix{};
+    bool of_will = false;
   };
 
   void notify(const mqtt::Event& event) override;
   void resume(const HeldPacket& held, HookAnswer answer, Now now);
   void resume(HeldSubmission held, HookAnswer answer, Now now);
   void resume(HeldOutput held, HookAnswer answer, Now now);
+  void settle(HeldOutput held, HookAnswer answer, Now now);
+  void ask_about(HeldOutput held);
   void publish_output(const HeldOutput& held, std::string_view topic, const mqtt::Message& changed, Now now);
   /// False: a message whose sender cannot be paused has been counted as discarded.
   bool has_room(Now now);
@@ -74,6 +80,8 @@ class Hooking final : private EventListener {
   std::unordered_map<std::uint64_t, HeldPacket> packets_;
   std::unordered_map<std::uint64_t, HeldSubmission> submitted_;
   std::unordered_map<std::uint64_t, HeldOutput> outputs_;
+  std::vector<HeldOutput> retries_;  ///< their calls have failed, and their publishers cannot be refused
+  TimePoint next_retry_{};
   std::size_t held_bytes_ = 0;  ///< of submitted_ and outputs_
   bool intercepts_outputs_ = false;
   TimePoint next_warning_{};

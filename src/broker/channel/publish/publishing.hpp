@@ -78,6 +78,9 @@ class Publishing {
   OlderNodes& older_nodes() { return older_nodes_; }
   /// The journal has wills or QoS 2 messages that a restart would route a second time.
   bool has_unsettled_records() const { return !unsettled_.empty(); }
+  /// The token is that of a stored QoS 2 message that has been routed. A publisher that missed its refusal
+  /// would send it again, or take it for accepted.
+  bool is_beyond_refusal(PublishToken token) const { return unsettled_.contains(token); }
   /// Resumes reading, unless too many of the client's acknowledgements are pending.
   void resume_reading(Channel& channel);
   /// The congestion that route() reported for this RouteResult::bottleneck has cleared.
@@ -198,7 +201,7 @@ class Publishing {
   };
   void apply_rules(const mqtt::Message& message, const Entry& entry, PublishToken token, RouteResult& result,
                    Now now);
-  RouteResult emit(const RuleOutputs& outputs, PublishToken token, Now now);
+  RouteResult emit(const RuleOutputs& outputs, PublishToken token, Now now, bool of_will = false);
   RouteResult enqueue_record(const mqtt::MessagePtr& record, PublishToken token, Now now);
   PublishRefusal lane_refusal(std::string_view lane) const;
   PublishRefusal storage_refusal(const RuleOutputs& outputs) const;
