@@ -192,7 +192,7 @@ class Connection {
   Result<void> connect_to_any(const Network::Attempt& attempt) {
     const std::size_t first = network_.hints().first;
     std::vector<Server> servers = options_.servers;
-    std::ranges::rotate(servers, servers.begin() + static_cast<std::ptrdiff_t>(first));
+    std::rotate(servers.begin(), servers.begin() + static_cast<std::ptrdiff_t>(first), servers.end());
     return network_.first_of(servers, [&](const Server& server, const std::string& address) {
       next_server_ = (first + static_cast<std::size_t>(&server - servers.data()) + 1) % servers.size();
       return attempt(server, address);

@@ -112,7 +112,8 @@ class BatchWriter {
   /// A device that sends one bad record usually sends more. Together at the end, they take one attempt each.
   void postpone_key_of(const db::Write& bad) {
     const rule::Record& cause = batch_->records[bad.index];
-    std::ranges::stable_partition(std::span(rows_).subspan(first_), [&](const db::Write& row) {
+    const auto rest = std::span(rows_).subspan(first_);
+    std::stable_partition(rest.begin(), rest.end(), [&](const db::Write& row) {
       const rule::Record& record = batch_->records[row.index];
       return record.order != cause.order || (!cause.order && record.key != cause.key);
     });

@@ -66,10 +66,10 @@ struct HttpSequence {
   HttpProtocol::Records next(std::size_t request_bytes_max, const SuspectKeys& suspects) {
     const auto rest = std::span(records).subspan(first);
     if (!shares_requests) return rest.first(1);
-    const auto last =
-        std::ranges::stable_partition(rest, [&](const auto* record) { return !suspects.contains(*record); });
-    const std::size_t limit =
-        narrowing.next(last.size() == rest.size() ? rest.size() : rest.size() - last.size());
+    const auto is_healthy = [&](const auto* record) { return !suspects.contains(*record); };
+    const auto healthy =
+        static_cast<std::size_t>(std::stable_partition(rest.begin(), rest.end(), is_healthy) - rest.begin());
+    const std::size_t limit = narrowing.next(healthy == 0 ? rest.size() : healthy);
     std::size_t count = 0;
     for (std::size_t bytes = 0; count < limit; ++count) {
       bytes += job->batch->messages[index_of(records[first + count])]->payload().size();
