@@ -265,7 +265,7 @@ void Hooking::publish_output(const HeldOutput& held, std::string_view topic, con
   parts.payload = changed.payload();
   parts.qos = changed.qos();
   parts.created_at = now.wall;
-  // It has lost its place in its sequence, but keeps its ID: after a crash, the rule makes the same one again.
+  // It has lost its place in its sequence, but keeps its ID: after a crash, the rule makes the same one.
   parts.sequenced = parts.qos == mqtt::QoS::at_most_once;
   if (parts.sequenced) parts.id = world_.next_message_id();
   (void)publishing_.republish(mqtt::Message::make(parts),
