@@ -198,6 +198,9 @@ def session_operations(nodes: list[MeshNode], count: int) -> Iterator[Operation]
     yield "fill one session", lambda: fill_session(fails, b"gateway", b"device/%d/state", count)
     yield f"move a session with {count:,} subscriptions", lambda: reconnect(False, fails)
     yield "end that session", lambda: reconnect(True, stays)
+    yield "fill one member", lambda: fill_session(fails, b"gateway", b"$share/g/device/%d", count)
+    yield f"move a member of {count:,} groups", lambda: reconnect(False, fails)
+    yield "end that member", lambda: reconnect(True, stays)
     yield "fill sessions", lambda: fill_subscriptions(fails, count, 1)
     yield f"promote {count:,} sessions", promote
     yield "restart and discard them", discard
@@ -292,8 +295,10 @@ def main() -> int:
             stack.callback(lambda: node.process.kill())  # a clean stop would hand all sessions over
             return node
 
-        meter = Meter([start(short) for short in "abc"], report)
-        measure(options, meter)
+        meter = Meter([], report)
+        if options.only != "sessions":
+            meter.nodes = [start(short) for short in "abc"]
+            measure(options, meter)
         if re.search(options.only, "sessions"):
             meter.nodes = [start(short) for short in "de"]
             for title, operation in session_operations(meter.nodes, max(1, options.rows // 10)):

@@ -197,7 +197,7 @@ void Explaining::say_groups(const Matched& matched) {
     add("group", true,
         fmt::format("one member of '{}' receives it, not necessarily this client: {} of {} members on this "
                     "worker are online (broker.shared_subscription_strategy)",
-                    group->name->text(), group->online, group->members.size()));
+                    group->name->text(), group->online, group->present));
   }
 }
 

@@ -35,12 +35,12 @@ std::size_t SharedDispatch::deliver(const mqtt::MessagePtr& message, std::span<c
 
 bool SharedDispatch::deliver_one(const mqtt::MessagePtr& message, const SharedPick& pick, Now now) {
   SharedGroup* group = groups_.find(pick.group);
-  if (group == nullptr || group->members.empty()) {
+  if (group == nullptr || group->present == 0) {
     router_.pass_on(message, pick, false);
     return false;
   }
   const std::uint32_t online = group->online;
-  const auto away = static_cast<std::uint32_t>(group->members.size()) - online;
+  const std::uint32_t away = group->present - online;
   const std::uint32_t start = online == 0 ? 0 : start_at(*group, pick, online);
   // Skipping a member whose queue is full would reorder its keys; its publishers are slowed instead.
   if (online != 0 && keeps_order(config_, *message) && give(*group, group->members[start], message, now))

@@ -14,7 +14,9 @@ SharedGroups::~SharedGroups() {
 SharedGroup* SharedGroups::find(std::string_view name) {
   const auto* slot =
       groups_.find(key_of(name), [name](const SharedGroup* group) { return group->name->text() == name; });
-  return slot == nullptr ? nullptr : slot->payload;
+  if (slot == nullptr) return nullptr;
+  if (slot->payload->epoch != epoch_) sort(*slot->payload);
+  return slot->payload;
 }
 
 GroupWeight SharedGroups::drop_if_empty(SharedGroup& group) {
@@ -60,9 +62,8 @@ SharedGroups::Joined SharedGroups::join(Session& session, std::string_view name,
   const auto index = static_cast<std::uint32_t>(group.members.size());
   session.shared->push_back({&group, index});
   group.members.push_back({&session, options, position, ++group.last_id});
-  ++size_;
   if (session.listed) ++listed_balance_;
-  move(group, index, session.online);
+  place(group, index, state_of(session));
   return {group, true};
 }
 
@@ -71,7 +72,7 @@ std::optional<GroupWeight> SharedGroups::leave(Session& session, std::string_vie
   std::uint32_t* index = found == nullptr ? nullptr : index_in(session, *found);
   if (index == nullptr) return std::nullopt;
   SharedGroup& group = *found;
-  move(group, *index, false);
+  place(group, *index, MemberState::absent);
   swap(group, *index, static_cast<std::uint32_t>(group.members.size() - 1));
   const std::uint32_t position = group.members.back().position;
   group.members.pop_back();
@@ -81,17 +82,42 @@ std::optional<GroupWeight> SharedGroups::leave(Session& session, std::string_vie
     (*session.shared)[position] = last;
     last.group->members[last.index].position = position;
   }
-  if (session.shared->empty()) session.shared.reset();
-  --size_;
+  if (session.shared->empty()) {
+    session.shared.reset();
+    cancel_update(session);
+  }
   if (session.listed) --listed_balance_;
   return drop_if_empty(group);
 }
 
-GroupWeight SharedGroups::departed(std::string_view name) {
-  SharedGroup* group = find(name);
-  MESHMQ_ASSERT(group != nullptr && group->departing != 0, "no member of the group is departing");
-  --group->departing;
-  return drop_if_empty(*group);
+void SharedGroups::hand_over(Session& from, Session& to) {
+  MESHMQ_ASSERT(!to.shared && !from.listed && !to.listed, "the counts stay as they are");
+  to.shared = std::move(from.shared);
+  if (!to.shared) return;
+  for (const SharedRef& ref : *to.shared) ref.group->members[ref.index].session = &to;
+}
+
+void SharedGroups::update_later(Session& session) {
+  invalidate();
+  cancel_update(session);
+  outdated_.push_back({&session, session.shared->size()});
+}
+
+void SharedGroups::cancel_update(const Session& session) {
+  std::erase_if(outdated_, [&](const Outdated& one) { return one.session == &session; });
+}
+
+/// Goes from the last group to the first, because leave() fills a gap with the last.
+bool SharedGroups::update_next(const std::function<void(SharedGroup&, const Session&)>& visit) {
+  if (outdated_.empty()) return false;
+  Outdated& next = outdated_.front();
+  const Session& session = *next.session;
+  next.left = std::min(next.left, session.shared->size());
+  const SharedRef ref = (*session.shared)[--next.left];
+  if (next.left == 0) outdated_.pop_front();
+  place(*ref.group, ref.index, state_of(session));
+  visit(*ref.group, session);
+  return true;
 }
 
 void SharedGroups::swap(SharedGroup& group, std::uint32_t a, std::uint32_t b) {
@@ -103,14 +129,28 @@ void SharedGroups::swap(SharedGroup& group, std::uint32_t a, std::uint32_t b) {
   }
 }
 
-void SharedGroups::move(SharedGroup& group, std::uint32_t index, bool online) {
-  const bool is_online = index < group.online;
-  if (is_online == online) return;
-  if (online) {
-    swap(group, index, group.online++);
-  } else {
-    swap(group, index, --group.online);
-  }
+SharedGroups::MemberState SharedGroups::state_of(const Session& session) {
+  if (session.moving == Moving::leaving || session.moving == Moving::ending) return MemberState::absent;
+  return session.online ? MemberState::online : MemberState::offline;
+}
+
+void SharedGroups::place(SharedGroup& group, std::uint32_t index, MemberState state) {
+  const auto move_to = [&](std::uint32_t target) { swap(group, std::exchange(index, target), target); };
+  size_ -= group.present;
+  if (index < group.online && state != MemberState::online) move_to(--group.online);
+  if (index < group.present && state == MemberState::absent) move_to(--group.present);
+  if (index >= group.present && state != MemberState::absent) move_to(group.present++);
+  if (index >= group.online && state == MemberState::online) move_to(group.online++);
+  size_ += group.present;
+}
+
+/// Members that are in order keep their indexes, on which hashed and sticky choices depend.
+void SharedGroups::sort(SharedGroup& group) {
+  group.epoch = epoch_;
+  size_ -= std::exchange(group.present, 0);
+  group.online = 0;
+  for (std::uint32_t i = 0; i < group.members.size(); ++i)
+    place(group, i, state_of(*group.members[i].session));
 }
 
 }  // namespace meshmq::broker

@@ -116,7 +116,7 @@ void StrandedMessages::watch(SharedGroup& group, const Session& member) {
 StrandedMessages::Holding StrandedMessages::inspect(SharedGroup& group, const Watch& watch) {
   const Duration timeout = config_.shared_ack_timeout;
   Holding most = Holding::nothing;
-  for (GroupMember& member : group.members) {
+  for (GroupMember& member : group.present_members()) {
     update_ack_timer(member, group.name->text(), now_);
     most = std::max(most, holding_of(member, watch));
     if (member.session->online &&
@@ -160,13 +160,14 @@ bool StrandedMessages::wants(std::string_view name) {
 void StrandedMessages::give_back(std::string_view name, Now now) {
   now_ = now;
   const auto it = watched_.find(name);
-  const SharedGroup* group = groups_.find(name);
+  SharedGroup* group = groups_.find(name);
   if (it == watched_.end() || group == nullptr || !std::exchange(it->second.offered, false)) return;
   wanted_.emplace(name);
   PageSize room = portion;
   bool offline_queues = false;
   // Offline members come first, because a slow one can fill every portion.
-  for (auto member = group->members.rbegin(); member != group->members.rend(); ++member) {
+  const std::span members = group->present_members();
+  for (auto member = members.rbegin(); member != members.rend(); ++member) {
     Session& session = *member->session;
     if (session.moving == Moving::arriving) offline_queues = true;
     if (holding_of(*member, it->second) != Holding::stranded) continue;
@@ -183,7 +184,7 @@ std::vector<ConnId> StrandedMessages::tick(Now now) {
   for (const std::string& name : std::exchange(wanted_, {})) {
     SharedGroup* group = groups_.find(name);
     if (group == nullptr) continue;
-    for (GroupMember& member : group->members) {
+    for (GroupMember& member : group->present_members()) {
       update_ack_timer(member, name, now);
       if (!is_hung(member)) continue;
       PageSize room{SIZE_MAX, SIZE_MAX};

@@ -27,9 +27,12 @@ class LargeSessions : public Journal {
     client.subscribes("$share/g/s").vanishes();
     write();
   }
-  /// The test goes on at the new owner, whose cluster does not answer yet.
   void begin_move() {
     fill();
+    move_here();
+  }
+  /// The test goes on at the new owner, whose cluster does not answer yet.
+  void move_here() {
     snapshot = transfer().export_snapshot("a", h->now).value();
     disk.clear();
     crash(config);
@@ -112,6 +115,59 @@ TEST_F(LargeSessions, ErasingAnEndedSessionSparesItsSuccessor) {
   cluster_answers();
   EXPECT_EQ(stored(), 1U);
   EXPECT_EQ(h->router.route_count(), 1U);
+}
+
+class LargeMembers : public LargeSessions {
+ protected:
+  /// Leaves "a" connected and in very many groups. The slices come to `$share/g/0` last.
+  TestClient& join_all() {
+    TestClient& client = h->connect(durable("a"));
+    for (std::size_t n = 0; n < filters; ++n) client.subscribes("$share/g/" + std::to_string(n), 1);
+    write();
+    return client;
+  }
+  std::size_t memberships() { return h->broker.clients().stats().shared_subscriptions; }
+  /// Whether a member on this worker took a message that was picked for it.
+  bool takes_pick() {
+    const SharedPick pick{.group = "$share/g/0", .last_resort = true};
+    const auto message =
+        mqtt::Message::make({.topic = "0", .payload = "job", .qos = mqtt::QoS::at_least_once});
+    return h->broker.shared().deliver(message, {&pick, 1}, h->now) == 1;
+  }
+};
+
+TEST_F(LargeMembers, AnEndedMemberLeavesInSlicesAndGetsNothingMeanwhile) {
+  join_all();
+  h->router.hold_subscribes = true;
+  h->broker.clients().kick("a", h->now);
+  EXPECT_GT(memberships(), 100U);
+  EXPECT_FALSE(takes_pick());
+  cluster_answers();
+  EXPECT_EQ(memberships() + stored(), 0U);
+}
+
+TEST_F(LargeMembers, AMemberLeavesAndIsTakenBackBeforeItsGroupsAreUpdated) {
+  join_all();
+  ASSERT_TRUE(transfer().export_snapshot("a", h->now));
+  EXPECT_GT(memberships(), 100U);
+  EXPECT_FALSE(takes_pick());
+  transfer().take_back("a", false, h->now);
+  EXPECT_TRUE(takes_pick());
+  cluster_answers();
+  EXPECT_EQ(memberships(), filters);
+  EXPECT_EQ(stored(), filters);
+}
+
+TEST_F(LargeMembers, AnArrivingMemberJoinsInSlices) {
+  join_all();
+  move_here();
+  EXPECT_EQ(stored(), 2 * slice);
+  EXPECT_FALSE(takes_pick());
+  cluster_answers();
+  EXPECT_TRUE(takes_pick());
+  EXPECT_EQ(memberships(), filters);
+  crash(config);
+  EXPECT_EQ(memberships(), filters);
 }
 
 TEST_F(LargeSessions, PassesStopAndDiscardInSlices) {

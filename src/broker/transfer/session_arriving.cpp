@@ -31,7 +31,10 @@ bool SessionTransfer::stage(std::string_view snapshot, BacklogId backlog, Subscr
 }
 
 Session& SessionTransfer::install(IncomingSession& incoming, Origin origin, Now now) {
-  if (incoming.staged) SubscriptionTable::hand_over(*incoming.staged->placeholder, *incoming.session);
+  if (incoming.staged) {
+    SubscriptionTable::hand_over(*incoming.staged->placeholder, *incoming.session);
+    SharedGroups::hand_over(*incoming.staged->placeholder, *incoming.session);
+  }
   Session& session = world_.sessions.adopt(std::move(incoming.session));
   session.zone = &world_.zones.resolve(incoming.attributes.zone, incoming.zone_index);
   session.interrupted = incoming.attributes.interrupted;
@@ -41,6 +44,7 @@ Session& SessionTransfer::install(IncomingSession& incoming, Origin origin, Now 
     session.disconnected_at = now.wall;
   }
   session.moving = Moving::arriving;
+  life_.update_groups(session);
   remember_waiting(session);
   session.arrival->new_subscriptions = incoming.attributes.new_subscriptions;
   if (incoming.attributes.move) session.arrival->created_after = incoming.attributes.move->created_after;

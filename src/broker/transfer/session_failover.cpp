@@ -33,7 +33,7 @@ void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now
   replayed.attributes.packet_ids_uncertain = true;
   auto staged = staging_.take(replayed.session->client_id);
   if (staged)
-    std::erase_if(replayed.subscriptions, [](const auto& one) { return !topic::is_shared(one.first); });
+    std::erase_if(replayed.subscriptions, [](const auto& one) { return !topic::is_exclusive(one.first); });
   IncomingSession incoming = decode(replayed);
   incoming.staged = std::move(staged);
   // No forwarding entry catches what was accepted earlier.

@@ -156,9 +156,9 @@ void write_state(ByteWriter& w, Session& session, const RecentMessages* recent, 
     w.bytes16(SubscriptionTable::filter_of(*ref.list));
     w.u32((*ref.list)[ref.index].options.packed());
   }
-  for (const SavedSubscription& shared : shared_subscriptions(session)) {
-    w.bytes16(shared.filter);
-    w.u32(shared.options.packed());
+  for (const SharedRef& ref : session.shared ? std::span(*session.shared) : std::span<SharedRef>()) {
+    w.bytes16(ref.group->name->text());
+    w.u32(ref.group->members[ref.index].options.packed());
   }
   write_inflight(w, session);
   w.varint(session.awaiting_rel.size());
@@ -334,7 +334,7 @@ Cursor<SavedSubscription> snapshot_subscriptions(std::string_view snapshot) {
 }
 
 Result<std::vector<SavedSubscription>> restore_session(std::string_view snapshot, Session& session, Now now,
-                                                       WallMillis clock_ahead, bool only_shared) {
+                                                       WallMillis clock_ahead, bool staged) {
   ByteReader r(without_former_owners(snapshot));
   const std::uint8_t version = r.u8();
   if (!known_version(version)) return fail(Errc::unsupported, "session snapshot of an unknown version");
@@ -344,7 +344,7 @@ Result<std::vector<SavedSubscription>> restore_session(std::string_view snapshot
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) {
     const std::string_view filter = r.bytes16();
     const auto options = SubscriptionOptions::unpacked(r.u32());
-    if (!only_shared || topic::is_shared(filter)) subscriptions.push_back({std::string(filter), options});
+    if (!staged || topic::is_exclusive(filter)) subscriptions.push_back({std::string(filter), options});
   }
   bool good = r.ok() && read_inflight(r, session, now, clock_ahead);
   const std::uint64_t awaiting = good ? r.varint() : 0;

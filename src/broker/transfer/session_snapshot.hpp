@@ -53,8 +53,8 @@ std::size_t snapshot_subscription_count(std::string_view snapshot);
 /// The cursor has its own copy. It ends early if the snapshot is corrupt.
 Cursor<SavedSubscription> snapshot_subscriptions(std::string_view snapshot);
 /// Fills a new session and its Arrival; the subscriptions are left to the caller. detached_at and
-/// disconnected_at are set only by an offline snapshot.
+/// disconnected_at are set only by an offline snapshot. `staged`: omits what SubscriptionStaging has added.
 Result<std::vector<SavedSubscription>> restore_session(std::string_view snapshot, Session& session, Now now,
-                                                       WallMillis clock_ahead = 0, bool only_shared = false);
+                                                       WallMillis clock_ahead = 0, bool staged = false);
 
 }  // namespace meshmq::broker

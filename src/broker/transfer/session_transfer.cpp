@@ -37,13 +37,11 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
   end_leaving(client_id);
   std::string snapshot = snapshot_for_move(*session, departure, now);
   world_.journal.unpin(*session);
-  Leaving leaving{world_.sessions.extract(*session), shared_subscriptions(*session), departure};
+  Leaving leaving{world_.sessions.extract(*session), departure};
   // A session is a group member on one node only. A message picked for it here from now on goes to another
   // member, or waits until its new owner is known.
-  world_.groups.depart_all(*session, [this](std::string_view group, GroupWeight weight) {
-    world_.node.router.share(group, weight);
-  });
   session->moving = Moving::leaving;
+  life_.update_groups(*session);
   leaving_[session->client_id.str()] = std::move(leaving);
   ++world_.metrics.session_takeovered;
   return snapshot;
@@ -127,10 +125,7 @@ bool SessionTransfer::is_durable(std::string_view client_id) const {
 void SessionTransfer::committed_elsewhere(std::string_view client_id) {
   const auto it = leaving_.find(client_id);
   if (it == leaving_.end()) return;
-  Session& forwarder = *it->second.forwarder;
-  for (const SavedSubscription& group : it->second.groups)
-    world_.journal.unsubscribe(forwarder, group.filter);
-  life_.close_journal(forwarder);
+  life_.close_journal(*it->second.forwarder);
 }
 
 void SessionTransfer::end_leaving(std::string_view client_id) {
@@ -143,16 +138,6 @@ void SessionTransfer::end_leaving(std::string_view client_id) {
   if (leaving.forwarder->will && world_.sessions.find(client_id) == nullptr)
     life_.drop_will(*leaving.forwarder);
   life_.forget(std::move(leaving.forwarder));
-  end_departure(client_id, leaving.groups);
-}
-
-void SessionTransfer::end_departure(std::string_view client_id,
-                                    const std::vector<SavedSubscription>& groups) {
-  for (const SavedSubscription& group : groups) {
-    world_.node.router.share(group.filter, world_.groups.departed(group.filter));
-    // The session may have returned without that subscription, or have been replaced.
-    if (topic::is_exclusive(group.filter)) subscribing_.release_if_unused(client_id, group.filter);
-  }
 }
 
 void SessionTransfer::take_back(std::string_view client_id, bool arriving, Now now) {
@@ -174,8 +159,10 @@ void SessionTransfer::take_back(std::string_view client_id, bool arriving, Now n
   count_discard(world_.metrics, Discard::move_cancelled, leaving.evicted);
   if (leaving.evicted != 0) world_.delivery.count_evicted(session, leaving.evicted, "zone.*.max_mqueue_len");
   if (session.journal) session.inflight.diverge(world_.random.next());
-  for (const SavedSubscription& group : leaving.groups) join_group(session, group);
-  end_departure(client_id, leaving.groups);
+  life_.update_groups(session);
+  for (const SavedSubscription& group : shared_subscriptions(session)) {
+    if (topic::is_exclusive(group.filter)) world_.node.exclusive.arrived(session.client_id, group.filter);
+  }
   life_.update_journal(session);
   world_.sessions.schedule(session);
 }
@@ -192,12 +179,12 @@ void SessionTransfer::join_group(Session& session, const SavedSubscription& want
 // ---------------------------------------------------------------- new owner
 
 Result<IncomingSession> SessionTransfer::decode(std::string_view snapshot, Now now, WallMillis clock_ahead,
-                                                bool only_shared) {
+                                                bool staged) {
   IncomingSession incoming{.attributes = snapshot_attributes(snapshot)};
   incoming.session->client_id = snapshot_client_id(snapshot);
   if (incoming.session->client_id.empty())
     return fail(Errc::malformed, "session snapshot without a client id");
-  auto subscriptions = restore_session(snapshot, *incoming.session, now, clock_ahead, only_shared);
+  auto subscriptions = restore_session(snapshot, *incoming.session, now, clock_ahead, staged);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
   apply_attributes(incoming.attributes, *incoming.session);
   incoming.subscriptions = std::move(*subscriptions);

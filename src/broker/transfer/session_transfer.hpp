@@ -45,7 +45,8 @@ class SessionTransfer final : public Diversion {
   static constexpr Duration straggler_wait = Duration(200);
 
   SessionTransfer(World& world, SessionLife& life, Closing& closing, Subscribing& subscribing)
-      : world_(world), life_(life), closing_(closing), subscribing_(subscribing) {
+      : world_(world), life_(life), closing_(closing) {
+    life_.on_exclusive_left = std::bind_front(&Subscribing::release_if_unused, &subscribing);
     world_.delivery.set_diversion(*this);
   }
 
@@ -144,7 +145,7 @@ class SessionTransfer final : public Diversion {
     disk,     ///< this node's own, at a start
   };
   static Result<IncomingSession> decode(std::string_view snapshot, Now now, WallMillis clock_ahead = 0,
-                                        bool only_shared = false);
+                                        bool staged = false);
   static IncomingSession decode(ReplayedSession& replayed);
   std::string snapshot_for_move(Session& session, Departure departure, Now now);
   bool needs_staging(std::string_view client_id, std::size_t subscriptions) const;
@@ -169,16 +170,13 @@ class SessionTransfer final : public Diversion {
 
   struct Leaving {
     std::unique_ptr<Session> forwarder;
-    std::vector<SavedSubscription> groups;  ///< which it was a member of
     Departure departure = Departure::to_client;
     std::uint64_t evicted = 0;  ///< acknowledged messages that keep() had no room for
   };
-  void end_departure(std::string_view client_id, const std::vector<SavedSubscription>& groups);
 
   World& world_;
   SessionLife& life_;
   Closing& closing_;
-  Subscribing& subscribing_;
   BacklogTransfer backlogs_{world_};
   ArrivalBuffer arrivals_{world_};
   ExpectedSessions expected_{world_, life_};

@@ -35,11 +35,16 @@ bool SubscriptionStaging::add_slice(Staged& staged, const Cursor<SavedSubscripti
                                     Budget& budget) {
   std::vector<SubscribeFilter> routes;
   const bool at_end = subscriptions.advance(budget, [&](const SavedSubscription& wanted) {
-    if (topic::is_shared(wanted.filter)) return;
+    // The node may revoke a claim at once, which needs the session.
+    if (topic::is_exclusive(wanted.filter)) return;
     // The cursor spends one unit too.
     budget.spend(PacedJobs::subscription_units - 1, wanted.filter.size());
     if (staged.number != 0)
       world_.journal.write_subscription(staged.number, wanted.filter, wanted.options.packed());
+    if (topic::is_shared(wanted.filter)) {
+      const SharedGroup& group = world_.groups.join(*staged.placeholder, wanted.filter, wanted.options).group;
+      return world_.node.router.share(wanted.filter, group.weight());
+    }
     if (world_.subscriptions.subscribe(*staged.placeholder, wanted.filter, wanted.options, staged.token)
             .add_route)
       routes.push_back({wanted.filter, true, false});

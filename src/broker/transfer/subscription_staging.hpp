@@ -13,7 +13,7 @@
 
 namespace meshmq::broker {
 
-/// A placeholder that receives nothing gets the ordinary subscriptions, with their routes and journal rows.
+/// A placeholder that receives nothing gets the subscriptions, with their routes and journal rows.
 /// The session then takes them over in one step, so it never exists in part, in memory or on disk. Until then
 /// its messages are relayed or hinted, as for a snapshot that is still in transit. Thread rule: one owner.
 class SubscriptionStaging {

@@ -204,7 +204,7 @@ void SessionLife::end(Session& session, SessionEnd how, Now now) {
   const bool done = unsubscribe_some(session);
   // From now on the session receives nothing, whatever subscriptions remain.
   if (!done) session.moving = Moving::ending;
-  leave_groups(session);
+  if (session.shared) world_.groups.invalidate();
   give_back(take_unacknowledged(session));
   const std::size_t undelivered = how == SessionEnd::failed_over ? 0 : paged + count_undelivered(session);
   count_discard(world_.metrics, Discard::session_ended, undelivered);
@@ -224,7 +224,12 @@ bool SessionLife::unsubscribe_some(Session& session) {
   for (std::size_t i = 0; i < slice && !session.subscriptions.empty(); ++i) {
     if (world_.subscriptions.unsubscribe_any(session, filter)) world_.node.router.unroute(filter);
   }
-  return session.subscriptions.empty();
+  const auto left = [&](std::string_view group, GroupWeight weight) {
+    world_.node.router.share(group, weight);
+    if (topic::is_exclusive(group)) on_exclusive_left(session.client_id, group);
+  };
+  world_.groups.leave_all(session, left, slice);
+  return session.subscription_count() == 0;
 }
 
 bool SessionLife::take_apart(Session& session) {
@@ -244,7 +249,7 @@ void SessionLife::forget(std::unique_ptr<Session> session) {
 bool SessionLife::take_apart_ended(Budget& budget, Now) {
   while (!ending_.empty() && !budget.exhausted()) {
     Session& session = *ending_.front();
-    budget.spend(slice * (session.subscriptions.empty() ? 1 : PacedJobs::subscription_units));
+    budget.spend(slice * (session.subscription_count() == 0 ? 1 : PacedJobs::subscription_units));
     if (take_apart(session)) ending_.pop_front();
   }
   return ending_.empty();
@@ -282,19 +287,30 @@ bool SessionLife::handle_due(Budget& budget, Now now) {
   return true;
 }
 
-void SessionLife::leave_groups(Session& session) {
-  world_.groups.leave_all(session, [&](std::string_view group, GroupWeight weight) {
-    world_.node.router.share(group, weight);
-    if (topic::is_exclusive(group)) world_.node.exclusive.release(session.client_id, group);
-  });
-}
-
 void SessionLife::update_groups(Session& session) {
   if (world_.consumers != nullptr) world_.consumers->groups_changed(session);
-  world_.groups.update_online(session, [&](std::string_view group, GroupWeight weight) {
-    world_.shared.stranded().watch(*world_.groups.find(group), session);
-    world_.node.router.share(group, weight);
-  });
+  if (!session.shared) return;
+  if (session.shared->size() <= world_.paced.slice_subscriptions()) {
+    return world_.groups.update_online(session, [&](std::string_view group, GroupWeight) {
+      report_group(*world_.groups.find(group), session);
+    });
+  }
+  // Until a group's turn, other workers choose by its old weight, and this one passes their messages on.
+  world_.groups.update_later(session);
+  if (!std::exchange(reporting_groups_, true))
+    world_.paced.start("updating groups", std::bind_front(&SessionLife::report_groups, this));
+}
+
+void SessionLife::report_group(SharedGroup& group, const Session& member) {
+  world_.shared.stranded().watch(group, member);
+  world_.node.router.share(group.name->text(), group.weight());
+}
+
+bool SessionLife::report_groups(Budget& budget, Now) {
+  const auto report = [this](SharedGroup& group, const Session& member) { report_group(group, member); };
+  for (; reporting_groups_ && !budget.exhausted(); budget.spend(PacedJobs::subscription_units))
+    reporting_groups_ = world_.groups.update_next(report);
+  return !reporting_groups_;
 }
 
 void SessionLife::give_back(const std::vector<Outgoing>& left) {

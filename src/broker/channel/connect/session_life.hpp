@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <set>
 #include <vector>
@@ -31,6 +32,9 @@ class SessionLife {
  public:
   SessionLife(World& world, Publishing& publishing, Presence& presence)
       : world_(world), publishing_(publishing), presence_(presence) {}
+
+  /// An ended or moved session has left an exclusive subscription. Its client may hold that again by then.
+  std::function<void(std::string_view client_id, std::string_view name)> on_exclusive_left;
 
   /// The client id must have no session here.
   Session& create(std::string_view client_id, SessionKind kind, Now now);
@@ -70,6 +74,8 @@ class SessionLife {
   void keep_expired(bool on) { keeps_expired_ = on; }
   /// The session has expired here, but goes on queuing for its replica. No client can resume it.
   bool outlives_expiry(const Session& session, Now now) const;
+  /// Tells its shared groups that the session has connected, disconnected, arrived or left.
+  void update_groups(Session& session);
   /// Makes the session durable, or not, according to its current expiry and zone.
   void update_journal(Session& session);
   /// Erases the session from the disk.
@@ -89,10 +95,9 @@ class SessionLife {
   bool take_apart_ended(Budget& budget, Now now);
   /// Applies assign_wills() to one session. False: its will was not undecided.
   bool assign_will(Session& session) const;
-  /// Ends the session's group memberships; messages on their way to it stay.
-  void leave_groups(Session& session);
   void leave_queue(Session& session, Now now);
-  void update_groups(Session& session);
+  void report_group(SharedGroup& group, const Session& member);
+  bool report_groups(Budget& budget, Now now);
   /// Redispatches the messages to other members of the groups that they came through.
   void give_back(const std::vector<Outgoing>& left);
   /// [MQTT-3.1.2-8], [MQTT-3.1.3-9]
@@ -104,6 +109,7 @@ class SessionLife {
   WillOwner assigned_owner_ = WillOwner::undecided;
   bool keeps_expired_ = false;
   bool handling_due_ = false;
+  bool reporting_groups_ = false;
   std::deque<std::unique_ptr<Session>> ending_;
 };
 

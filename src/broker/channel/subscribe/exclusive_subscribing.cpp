@@ -22,7 +22,7 @@ ReasonCode Subscribing::join_exclusively(Session& session, std::string name, con
                                          std::vector<SubscribeFilter>& filters) {
   const SharedGroup* group = world_.groups.find(name);
   // If the holder has moved to another node, only the control thread knows.
-  if (group != nullptr && !group->members.empty() && !world_.groups.contains(session, name)) {
+  if (group != nullptr && group->present != 0 && !world_.groups.contains(session, name)) {
     pending.text = held_by_another;
     return ReasonCode::quota_exceeded;
   }
