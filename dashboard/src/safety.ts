@@ -39,7 +39,7 @@ const ALARM_AREAS: [RegExp, Area][] = [
   [/^(minority_paused|node_unreachable\/.*)$/, "nodes"],
   [/^session_copies_missing$/, "replicas"],
   [/^(messages_evicted|session_store_full|sink\/.*\/backlog|queue\/.*)$/, "backlogs"],
-  [/^(rules_unsupported|rules_invalid|resource\/.*\/down|sink\/.*)$/, "sinks"],
+  [/^(rules_unsupported|rules_invalid|rule\/.*|resource\/.*\/down|sink\/.*)$/, "sinks"],
 ];
 
 const UNKNOWN: Summary = { value: "–", detail: "", state: "unknown" };

@@ -203,6 +203,7 @@ void IntegrationPart::Implementation::publish_changes(Now now) {
   DefinitionTable::Changes changes = definitions_.take_changes();
   if (changes.any) sinks_.definitions_changed();
   if (changes.resources) sinks_.update(now);
+  for (const auto& [id, compiled] : changes.rules.rules) meters_.rule_changed(id);
   if (!changes.rules.rules.empty()) tell_all_workers(context_, {std::move(changes.rules)});
 }
 
@@ -276,6 +277,7 @@ void IntegrationPart::Implementation::tick(Now now) {
 }
 
 void IntegrationPart::Implementation::update_alarms(Now now) {
+  meters_.update_alarms(context_.alarms, now);
   std::string unsupported;
   if (!definitions_.running().empty()) {
     for (const std::string& node : context_.cluster.membership().others()) {

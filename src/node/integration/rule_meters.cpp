@@ -1,5 +1,7 @@
 #include "node/integration/rule_meters.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -26,6 +28,8 @@ void RuleMeters::add(const std::string& rule_id, const RuleCounters& increments,
   sum.exception += increments.exception;
   sum.no_result += increments.no_result;
   for (const auto& [id, counted] : increments.actions) sum.actions[id] += counted;
+  if (!increments.last_failed.empty())
+    failures_[rule_id] = {increments.last_failed, now.mono + alarm_duration};
   if (increments.last_error.empty()) return;
   sum.last_error = increments.last_error;
   if (now.mono < meter.log_at) return;
@@ -44,6 +48,25 @@ RuleCounters RuleMeters::of(std::string_view rule_id) const {
 
 void RuleMeters::reset(std::string_view rule_id) {
   if (const auto it = meters_.find(rule_id); it != meters_.end()) meters_.erase(it);
+  rule_changed(rule_id);
+}
+
+void RuleMeters::rule_changed(std::string_view rule_id) {
+  if (const auto it = failures_.find(rule_id); it != failures_.end()) it->second.alarm_ends = {};
+}
+
+/// The error itself may quote a payload, which viewers and subscribers of $SYS must not see.
+void RuleMeters::update_alarms(Alarms& alarms, Now now) {
+  std::erase_if(failures_, [&](const auto& item) {
+    const auto& [id, failure] = item;
+    const bool ended = failure.alarm_ends <= now.mono;
+    alarms.set(
+        fmt::format("rule/{}/failing", id),
+        ended ? std::string()
+              : fmt::format("rule {0} failed on {1}; see `meshmq_ctl rules show {0}`", id, failure.sender),
+        now);
+    return ended;
+  });
 }
 
 void RuleMeters::tick(Now now, const std::function<bool(const std::string&)>& exists) {

@@ -32,6 +32,8 @@ struct RuleCounters {
   double speed_max = 0;
   double speed_last5m = 0;
   std::string last_error{};
+  /// Client and topic of the last message that failed with no fallback to take it.
+  std::string last_failed{};
   std::map<std::string, ActionCounters, std::less<>> actions{};  ///< by action id, fallbacks included
 };
 

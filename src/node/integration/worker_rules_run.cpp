@@ -44,6 +44,13 @@ topic::ReservedPrefixes allowed_prefixes(const rule::CompiledRule& compiled, con
   return allowed;
 }
 
+std::string describe_sender(const mqtt::Event* event, std::string_view key) {
+  if (event == nullptr) return fmt::format("a record of client '{:.200}'", key);
+  if (event->message == nullptr) return fmt::format("an event of client '{:.200}'", event->client.client_id);
+  return fmt::format("a message of client '{:.200}' on topic '{:.200}'", event->message->publisher(),
+                     event->message->topic());
+}
+
 }  // namespace
 
 void WorkerRules::begin(std::string_view from_resource, broker::RuleOutputs& outputs,
@@ -133,7 +140,10 @@ bool WorkerRules::run_rule(Active& active, const Step& step) {
                               &births_.known(), compiled.read_columns ? &*compiled.read_columns : nullptr});
   }
   RuleCounters& counted = counts(active);
-  if (!results) counted.last_error = results.error().message;
+  if (!results) {
+    counted.last_failed = describe_sender(step.event, step.key);
+    counted.last_error = fmt::format("{} ({})", results.error().message, counted.last_failed);
+  }
   ++(!results ? counted.exception : results->empty() ? counted.no_result : counted.passed);
   if (!results || results->empty()) return false;
   has_several_results_ = results->size() > 1;
@@ -161,7 +171,11 @@ bool WorkerRules::run_action(Active& active, const rule::CompiledAction& action,
   if (done && action.kind != ActionKind::sink) ++counted.success;
   if (done) return true;
   ++counted.failed;
-  counts(active).last_error = fmt::format("action {}: {}", action.id, done.error().message);
+  std::string sender = describe_sender(step.event, step.key);
+  counts(active).last_error = fmt::format("action {}: {} ({})", action.id, done.error().message, sender);
+  // A rule that selects its own output fails on it by design, and loses nothing.
+  if (action.fallbacks.empty() && step.made_by != action.id && step.event_root.empty())
+    counts(active).last_failed = std::move(sender);
   std::uint64_t index = 0;
   for (const rule::CompiledAction& fallback : action.fallbacks) {
     const std::uint64_t id = derived_id(input.id, fallback.id, ++index);
