@@ -96,7 +96,8 @@ IntegrationContext ControlParts::lane_context() {
           alarms,
           log,
           [this] { return opening.ready() && !pause.paused(); },
-          [this] { return clean_stop.begun() || leave.is_active() || evacuation.refuses_clients(); }};
+          [this] { return clean_stop.begun() || leave.is_active() || evacuation.refuses_clients(); },
+          [this] { return !opening.copy_notice().empty(); }};
 }
 
 ControlStats ControlParts::stats() const {

@@ -54,9 +54,9 @@ std::string Opening::rejection() const {
 std::string Opening::copy_notice() const {
   if (copy_of_.empty() || !cluster_.membership().was_removed()) return {};
   return fmt::format(
-      "its data are a copy of those of {}, which is running, so it stays out of that cluster. "
-      "`meshmq_ctl cluster leave` makes it a standalone broker; `meshmq_ctl cluster join` adds it to the "
-      "cluster",
+      "its data are a copy of those of {}, so it stays out of that cluster, and its sinks and bridges are "
+      "stopped. `meshmq_ctl cluster leave` makes it a standalone broker, and `meshmq_ctl cluster join` adds "
+      "it to the cluster; both start its sinks and bridges",
       copy_of_);
 }
 

@@ -35,6 +35,8 @@ struct IntegrationContext {
   std::function<bool()> is_ready;
   /// It is being evacuated or stopped.
   std::function<bool()> is_leaving;
+  /// Its data are a restored copy, so its sinks and bridges belong to the original.
+  std::function<bool()> is_copy;
 };
 
 }  // namespace meshmq::node

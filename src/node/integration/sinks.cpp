@@ -92,6 +92,7 @@ void Sinks::handle(LanesListed& m, Now now) {
 
 void Sinks::update(Now now) {
   active_ = shared_.port != nullptr && context_.is_ready();
+  is_copy_ = context_.is_copy();
   std::set<std::string_view> here;
   for (const auto& [lane, state] : lanes_) {
     if (!is_dead_letter_lane(lane)) here.insert(sink_of_lane(lane));
@@ -101,8 +102,8 @@ void Sinks::update(Now now) {
   for (auto& [id, one] : writers_) {
     const rule::Resource* resource =
         definitions_.sinks().contains(id) ? &definitions_.catalog().resources.at(id) : nullptr;
-    one.run(active_ && here.contains(id) && resource != nullptr && resource->enabled ? resource : nullptr,
-            now);
+    const bool runs = active_ && !is_copy_ && here.contains(id) && resource != nullptr && resource->enabled;
+    one.run(runs ? resource : nullptr, now);
   }
   std::erase_if(writers_, [&](const auto& item) {
     return item.second.is_idle() && !here.contains(item.first) && !definitions_.sinks().contains(item.first);
@@ -179,7 +180,7 @@ std::vector<SinkStatus> Sinks::statuses(Now now) const {
     SinkStatus& status = all[id] = one.status();
     if (!definitions_.sinks().contains(id)) {
       status.state = SinkState::undefined;
-    } else if (!definitions_.catalog().resources.at(id).enabled) {
+    } else if (is_copy_ || !definitions_.catalog().resources.at(id).enabled) {
       status.state = SinkState::stopped;
     }
   }
@@ -209,7 +210,8 @@ std::vector<SinkStatus> Sinks::statuses(Now now) const {
 void Sinks::tick(Now now) {
   measure_backlogs();
   if (writers_.empty() && lanes_.empty() && alarms_.empty()) return;
-  if (active_ != (shared_.port != nullptr && context_.is_ready())) update(now);
+  if (active_ != (shared_.port != nullptr && context_.is_ready()) || is_copy_ != context_.is_copy())
+    update(now);
   for (auto& [id, one] : writers_) one.tick(now);
   send_plans(false);
   limit_backlogs();

@@ -72,6 +72,7 @@ class Sinks {
   std::map<std::string, TimePoint, std::less<>> failing_since_;
   std::set<std::string> alarms_;
   bool active_ = false;
+  bool is_copy_ = false;
 };
 
 }  // namespace meshmq::node

@@ -24,6 +24,7 @@
 #include "net/io/thread_priority.hpp"
 #include "net/tls/dist_tls.hpp"
 #include "server/disk/data_dir.hpp"
+#include "server/disk/membership_file.hpp"
 #include "server/disk/node_store.hpp"
 #include "server/log/log_line.hpp"
 #include "server/log/log_output.hpp"
@@ -41,6 +42,7 @@
 #include "server/upgrade/release_record.hpp"
 #include "server/wiring/node_process.hpp"
 #include "server/wiring/service_manager.hpp"
+#include "server/wiring/unpredictable.hpp"
 
 namespace meshmq::server {
 
@@ -497,13 +499,22 @@ int downgrade(const Options& options) {
   });
 }
 
+int mark_as_copy(const DataDir& data, const std::string& node, const std::string& original) {
+  const auto detached = MembershipFile(data, node, Logger()).detach_from(original, unpredictable());
+  if (!detached) return complain(detached.error().message);
+  print(fmt::format("{} will start as a copy of {}: outside its cluster, with sinks and bridges stopped.",
+                    node, original));
+  return success;
+}
+
 int adopt(const Options& options) {
-  return with_config(options, [](const Configured& configured) {
+  return with_config(options, [&](const Configured& configured) {
     const config::Config& config = configured.loaded.config;
     const auto data = DataDir::open(config.data_dir);
     if (!data) return complain(data.error().message);
     const auto owner = NodeStore::adopt(config);
     if (!owner) return complain(owner.error().message);
+    if (options.copy) return mark_as_copy(*data, config.node.name, *owner);
     print(fmt::format("The data of {} will belong to {} from its next start.", *owner, config.node.name));
     return success;
   });

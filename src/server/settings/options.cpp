@@ -96,6 +96,8 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
     CLI::App* sub = app.add_subcommand(verb.word, verb.help);
     add_options(*sub);
     if (verb.action == Action::version) sub->add_flag("--verbose", options.verbose, "Also print the commit");
+    if (verb.action == Action::adopt)
+      sub->add_flag("--copy", options.copy, "For a restore test: join no cluster, and run no sink or bridge");
     if (verb.action == Action::downgrade)
       sub->add_option("--to", options.downgrade_to, "The earlier version; fail if anything would stop it");
     if (verb.action == Action::check_config) {

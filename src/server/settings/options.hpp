@@ -43,6 +43,7 @@ struct Options {
   std::optional<std::string> from_emqx;
   std::optional<std::string> from_mosquitto;
   bool verbose = false;  ///< version: also the commit
+  bool copy = false;     ///< adopt: the original may be running
   std::optional<std::string> downgrade_to;
 };
 

@@ -28,8 +28,10 @@ Result<void> FormerMember::decide(std::string former, const config::Config& conf
   const config::Mesh& mesh = config.mesh;
   mesh::RpcTarget credentials = rpc_target(mesh, name_);
   credentials.tls = std::move(tls);
-  const bool is_copy = !name_.empty() && is_running({name_, read_data_id(data_), membership_.peers_of(name_)},
-                                                    credentials, mesh.net_ticktime);
+  const bool is_copy =
+      !name_.empty() &&
+      (!membership_.copy_of().empty() ||
+       is_running({name_, read_data_id(data_), membership_.peers_of(name_)}, credentials, mesh.net_ticktime));
   auto image = is_copy ? membership_.detach_from(name_, seed) : membership_.read(name_);
   if (!image) return tl::unexpected<Error>(std::move(image.error()));
   image_ = std::move(*image);
