@@ -142,7 +142,9 @@ void DefinitionTable::apply() {
     if (kind == DefinitionKind::resource) update_sink(id);
     if (kind == DefinitionKind::action) update(name, catalog_.actions, rule::decode_action);
     if (kind == DefinitionKind::rule) update(name, catalog_.rules, rule::decode_rule);
-    if (kind == DefinitionKind::rule) affected.insert(id);
+    if (kind != DefinitionKind::rule) continue;
+    affected.insert(id);
+    changes_.edited_rules.push_back(id);
   }
   for (const auto& [name, problem] : problems_) {
     if (name.first == DefinitionKind::rule && names.begin()->first != DefinitionKind::rule)

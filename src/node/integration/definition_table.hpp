@@ -29,6 +29,7 @@ class DefinitionTable {
     RulesChanged rules{};
     bool resources = false;
     bool any = false;
+    std::vector<std::string> edited_rules{};  ///< unlike those that were only compiled again
   };
 
   DefinitionTable(const cluster::Cluster& cluster, SharedTables& shared, SharedWriter& writer, Logger log);

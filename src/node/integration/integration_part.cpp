@@ -203,7 +203,7 @@ void IntegrationPart::Implementation::publish_changes(Now now) {
   DefinitionTable::Changes changes = definitions_.take_changes();
   if (changes.any) sinks_.definitions_changed();
   if (changes.resources) sinks_.update(now);
-  for (const auto& [id, compiled] : changes.rules.rules) meters_.rule_changed(id);
+  for (const std::string& id : changes.edited_rules) meters_.rule_changed(id);
   if (!changes.rules.rules.empty()) tell_all_workers(context_, {std::move(changes.rules)});
 }
 

@@ -182,6 +182,7 @@ std::vector<SinkStatus> Sinks::statuses(Now now) const {
       status.state = SinkState::undefined;
     } else if (is_copy_ || !definitions_.catalog().resources.at(id).enabled) {
       status.state = SinkState::stopped;
+      if (is_copy_) status.last_error = "this node is a restored copy; see the alarm restored_copy";
     }
   }
   for (const auto& [lane, state] : lanes_) {

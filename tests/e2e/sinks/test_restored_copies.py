@@ -38,6 +38,7 @@ class RestoredCopies(SceneTest):
         wait_alarm(copy.start(), "restored_copy")
         wait_figure(copy, "backlog", 2)
         self.assertEqual((figure(copy, "state"), self.server.stored()), ("stopped", written))
+        self.assertIn("restored_copy", figure(copy, "last_error"))
         copy.ctl("cluster", "leave")
         eventually_equal(lambda: sorted(self.server.stored()), [*written, b"old", b"test"], "what has arrived")
 
