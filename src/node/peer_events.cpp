@@ -21,12 +21,15 @@ void PeerEvents::write_rows(Now) {
   // Messages also wait for a partition between two other nodes to end.
   const bool complete = node_.cluster.everybody_runs() && !node_.cluster.members_are_partitioned();
   const cluster::Cluster& cluster = node_.cluster;
-  const bool older_nodes = std::ranges::any_of(cluster.membership().records(), [&](const auto& item) {
-    return item.second.is_member() && item.first != node_.config.name &&
-           !cluster.has_feature(item.first, cluster::wire::feature_identity);
-  });
+  const auto some_member_lacks = [&](std::uint64_t feature) {
+    return std::ranges::any_of(cluster.membership().records(), [&](const auto& item) {
+      return item.second.is_member() && item.first != node_.config.name &&
+             !cluster.has_feature(item.first, feature);
+    });
+  };
   const MembersChanged now{cluster.membership().alone(), complete, absent_nodes_may_resend(cluster),
-                           older_nodes};
+                           some_member_lacks(cluster::wire::feature_identity),
+                           some_member_lacks(cluster::wire::feature_message_ids)};
   if (now != std::exchange(told_, now)) tell_workers(now);
 }
 

@@ -9,16 +9,13 @@ namespace meshmq::broker {
 
 using mqtt::QoS;
 
-bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant grant,
-                       const SubscriptionIds& ids, PublishFrames& frames, Now now) {
-  // A copy for a shared group is the only one, even if the session is moving.
-  if (session.moving != Moving::none && grant.group == nullptr &&
-      diversion_->divert(session, {message, ids, grant.qos, grant.retain}, now)) {
-    return true;
-  }
-  if (session.journal && session.journal->dedup_window && grant.group == nullptr &&
-      journal_.is_repetition(session, {message, ids}))
-    return true;
+bool Delivery::intercept(Session& session, const Outgoing& outgoing, Now now) {
+  return (session.moving != Moving::none && diversion_->divert(session, outgoing, now)) ||
+         journal_.is_repetition(session, outgoing);
+}
+
+bool Delivery::deliver_accepted(Session& session, const mqtt::MessagePtr& message, Grant grant,
+                                const SubscriptionIds& ids, PublishFrames& frames, Now now) {
   if (grant.qos == QoS::at_most_once) return deliver_qos0(session, message, grant, ids, frames, now);
   outdate_retained(session, message->topic());
   if (!window_open(session)) {
@@ -71,7 +68,6 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
 }
 
 void Delivery::deliver_late(Session& session, Outgoing outgoing, Now now) {
-  if (journal_.is_repetition(session, outgoing)) return;
   if (running_.refute(*outgoing.message)) return count_discard(metrics_, Discard::refuted_will);
   const bool qos0 = outgoing.qos == QoS::at_most_once;
   const bool at_once = qos0 ? has_room(session) && !qos0_waits(session) : window_open(session);

@@ -72,7 +72,20 @@ class Delivery {
   };
   /// Hot path: a message that has just been published. Returns whether the session accepted it.
   bool deliver(Session& session, const mqtt::MessagePtr& message, Grant grant, const SubscriptionIds& ids,
-               PublishFrames& frames, Now now);
+               PublishFrames& frames, Now now) {
+    // A copy for a shared group is the only one, even if the session is moving.
+    if (may_intercept(session) && grant.group == nullptr &&
+        intercept(session, {message, ids, grant.qos, grant.retain}, now))
+      return true;
+    return deliver_accepted(session, message, grant, ids, frames, now);
+  }
+  static bool may_intercept(const Session& session) {
+    return session.moving != Moving::none || (session.journal && session.journal->dedup_window);
+  }
+  /// Once for all copies of a message. True: it is a duplicate, or a move has taken it.
+  bool intercept(Session& session, const Outgoing& outgoing, Now now);
+  bool deliver_accepted(Session& session, const mqtt::MessagePtr& message, Grant grant,
+                        const SubscriptionIds& ids, PublishFrames& frames, Now now);
   /// [MQTT-3.8.4-8] The smaller one, unless zone.*.upgrade_qos says the larger.
   mqtt::QoS qos_for(const Session& session, mqtt::QoS message, mqtt::QoS subscription) const {
     const bool upgrades = upgrades_qos_ && session.zone->upgrade_qos;
@@ -109,7 +122,7 @@ class Delivery {
   bool takes_retained(Session& session, std::size_t count);
   /// A retained message for a new subscription; waits if there is no room.
   void deliver_retained(Session& session, Outgoing outgoing, Now now);
-  /// As deliver(), for a relayed or replayed message; encoded for this session alone.
+  /// As deliver_accepted(), for a relayed or replayed message; encoded for this session alone.
   void deliver_late(Session& session, Outgoing outgoing, Now now);
   bool can_lease(const Session& session, mqtt::QoS qos) const {
     return can_send(session, qos) && session.inflight.parked() == 0;

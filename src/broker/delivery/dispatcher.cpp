@@ -5,6 +5,23 @@
 
 namespace meshmq::broker {
 
+namespace {
+
+void combine_copies(Outgoing& all, const Outgoing& one) {
+  all.combined = Combined::all;
+  all.qos = mqtt::max_qos(all.qos, one.qos);
+  all.retain = all.retain || one.retain;
+  for (const std::uint32_t id : one.subscription_ids.values()) all.subscription_ids.add(id);
+}
+
+auto find_copy(std::vector<Outgoing>& copies, const SubscriptionIds& ids) {
+  return std::ranges::find_if(copies, [&](const Outgoing& copy) {
+    return std::ranges::equal(copy.subscription_ids.values(), ids.values());
+  });
+}
+
+}  // namespace
+
 std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
   lists_.clear();
   subscriptions_.match(message->topic(), [this](SubscriberList& list) { lists_.push_back(&list); });
@@ -38,8 +55,9 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
 void Dispatcher::for_each_copy(const mqtt::MessagePtr& message,
                                const std::function<void(Session&, Outgoing)>& take) {
   subscriptions_.match(message->topic(), [&](SubscriberList& list) { merge(list, *message); });
-  for (const Copy& copy : copies_)
-    take(*copy.session, {message, SubscriptionIds(copy.subscription_id), copy.grant.qos, copy.grant.retain});
+  for (const Copy& copy : copies_) {
+    if (copy.next == none) take(*copy.session, combined_copy(*copy.session, message));
+  }
   copies_.clear();
 }
 
@@ -67,35 +85,73 @@ bool Dispatcher::comes_again(const mqtt::Message& message) {
 std::size_t Dispatcher::deliver_again(const mqtt::MessagePtr& message, Now now) {
   frames_.begin(*message, false, now);
   for (SubscriberList* list : lists_) merge(*list, *message);
-  std::erase_if(copies_, [](const Copy& copy) {
-    return !copy.session->journal || copy.grant.qos == mqtt::QoS::at_most_once;
-  });
+  for (Copy& copy : copies_)
+    copy.skipped = !copy.session->journal || copy.grant.qos == mqtt::QoS::at_most_once;
   const std::size_t count = fan_out_merged(message, now);
   observation_.count(*message, frames_.finish(), now);
   return count;
 }
 
-bool Dispatcher::reconsider(Session& session, Outgoing& outgoing) {
-  const mqtt::Message& message = *outgoing.message;
-  const auto ids = outgoing.subscription_ids.values();
-  Outgoing same{.message = outgoing.message, .subscription_ids = {}};
-  Outgoing other = same;
-  bool same_wanted = false;
-  bool other_wanted = false;
-  subscriptions_.match(message.topic(), [&](SubscriberList& list) {
+std::vector<Outgoing> Dispatcher::copies_for(Session& session, const mqtt::MessagePtr& message,
+                                             const NewSubscriptions* newer) {
+  std::vector<Outgoing> copies;
+  subscriptions_.match(message->topic(), [&](SubscriberList& list) {
     const Subscriber* subscriber = SubscriptionTable::find(session, list);
-    if (subscriber == nullptr || is_own(message, *subscriber)) return;
-    const std::uint32_t id = subscriber->options.subscription_id;
-    const bool is_same = id == 0 ? ids.empty() : std::find(ids.begin(), ids.end(), id) != ids.end();
-    (is_same ? same_wanted : other_wanted) = true;
-    Outgoing& merged = is_same ? same : other;
-    const Delivery::Grant granted = grant(message, *subscriber);
-    merged.qos = mqtt::max_qos(merged.qos, granted.qos);
-    merged.retain = merged.retain || granted.retain;
-    merged.subscription_ids.add(id);
+    if (subscriber == nullptr || is_own(*message, *subscriber)) return;
+    if (newer != nullptr && newer->made_after(SubscriptionTable::filter_of(list), *message)) return;
+    const SubscriptionIds ids(subscriber->options.subscription_id);
+    const Delivery::Grant granted = grant(*message, *subscriber);
+    const auto same = find_copy(copies, ids);
+    if (same == copies.end()) return copies.push_back(granted.copy_of(message, ids));
+    same->qos = mqtt::max_qos(same->qos, granted.qos);
+    same->retain = same->retain || granted.retain;
   });
-  if (same_wanted || other_wanted) outgoing = std::move(same_wanted ? same : other);
-  return same_wanted || other_wanted;
+  return copies;
+}
+
+bool Dispatcher::reconsider(Session& session, Outgoing& outgoing) {
+  std::vector<Outgoing> copies = copies_for(session, outgoing.message, nullptr);
+  if (copies.empty()) return false;
+  // Without an id, the other copies of the message would not be recognized as duplicates.
+  const auto same = find_copy(copies, outgoing.subscription_ids);
+  if (outgoing.message->id() == 0 && same != copies.end()) copies = {*same};
+  outgoing = std::move(copies.front());
+  for (std::size_t i = 1; i < copies.size(); ++i) combine_copies(outgoing, copies[i]);
+  return true;
+}
+
+std::vector<Outgoing> Dispatcher::parts_of(Session& session, Outgoing combined) {
+  std::vector<Outgoing> copies =
+      copies_for(session, combined.message, session.arrival ? &session.arrival->new_subscriptions : nullptr);
+  if (std::exchange(combined.combined, Combined::no) == Combined::without_qos0)
+    std::erase_if(copies, [](const Outgoing& copy) { return copy.qos == mqtt::QoS::at_most_once; });
+  // The subscriptions that it was accepted for have ended since.
+  if (copies.empty()) copies.push_back(std::move(combined));
+  return copies;
+}
+
+Outgoing Dispatcher::combined_copy(const Session& session, const mqtt::MessagePtr& message) const {
+  const auto outgoing_at = [&](std::uint32_t at) {
+    return copies_[at].grant.copy_of(message, SubscriptionIds(copies_[at].subscription_id));
+  };
+  Outgoing all = outgoing_at(session.merged_at);
+  bool skips = copies_[session.merged_at].skipped;
+  for (std::uint32_t at = copies_[session.merged_at].next; at != none; at = copies_[at].next) {
+    combine_copies(all, outgoing_at(at));
+    skips = skips || copies_[at].skipped;
+  }
+  if (skips) all.combined = Combined::without_qos0;
+  return all;
+}
+
+/// Returns the number of copies that need no delivery any more.
+std::size_t Dispatcher::intercept_copies(Session& session, const mqtt::MessagePtr& message, Now now) {
+  std::size_t wanted = 0;
+  for (std::uint32_t at = session.merged_at; at != none; at = copies_[at].next)
+    wanted += copies_[at].skipped ? 0 : 1;
+  if (wanted == 0 || !delivery_.intercept(session, combined_copy(session, message), now)) return 0;
+  for (std::uint32_t at = session.merged_at; at != none; at = copies_[at].next) copies_[at].skipped = true;
+  return wanted;
 }
 
 bool Dispatcher::is_publisher(const mqtt::Message& message, const Subscriber& subscriber) {
@@ -151,8 +207,11 @@ void Dispatcher::merge(SubscriberList& list, const mqtt::Message& message) {
 std::size_t Dispatcher::fan_out_merged(const mqtt::MessagePtr& message, Now now) {
   std::size_t count = 0;
   for (const Copy& copy : copies_) {
+    if (copy.next == none && Delivery::may_intercept(*copy.session))
+      count += intercept_copies(*copy.session, message, now);
+    if (copy.skipped) continue;
     const SubscriptionIds ids(copy.subscription_id);
-    if (delivery_.deliver(*copy.session, message, copy.grant, ids, frames_, now)) ++count;
+    if (delivery_.deliver_accepted(*copy.session, message, copy.grant, ids, frames_, now)) ++count;
   }
   copies_.clear();
   return count;

@@ -35,13 +35,19 @@ class Dispatcher {
 
   /// Returns how many copies were accepted.
   std::size_t deliver(const mqtt::MessagePtr& message, Now now);
-  /// Calls take(session, copy) for each copy that the subscriptions make of a message.
+  /// Calls take(session, copy) once for each subscribing session, whose copies are combined.
   void for_each_copy(const mqtt::MessagePtr& message, const std::function<void(Session&, Outgoing)>& take);
   /// Messages with these ids, and no others, are routed by two nodes. Durable sessions deduplicate for
   /// themselves; the others get only the first copy.
   void expect_duplicates(const std::vector<std::uint64_t>& ids);
-  /// Matches the copy against the session's current subscriptions and updates it. False: none matches.
+  /// Replaces the copy by the combined ones of the session's current subscriptions. False: none matches.
   bool reconsider(Session& session, Outgoing& outgoing);
+  /// Calls take(copy) for each of the copies that this one stands for.
+  template <class Take>
+  void split(Session& session, Outgoing outgoing, const Take& take) {
+    if (outgoing.combined == Combined::no) return take(std::move(outgoing));
+    for (Outgoing& copy : parts_of(session, std::move(outgoing))) take(std::move(copy));
+  }
   const RecentMessages& recent() const { return recent_; }
   Watermarks& watermarks() { return watermarks_; }
   FreshValues& fresh() { return fresh_; }
@@ -54,6 +60,7 @@ class Dispatcher {
     Delivery::Grant grant;
     std::uint32_t subscription_id;
     std::uint32_t next;  ///< the same session's copy with another identifier, or `none`
+    bool skipped = false;
   };
 
   /// [MQTT-3.8.3-3] No Local.
@@ -73,6 +80,13 @@ class Dispatcher {
   void merge(SubscriberList& list, const mqtt::Message& message);
   /// The copy with this identifier, new if the session has none yet.
   Copy& copy_for(Session& session, std::uint32_t subscription_id);
+  /// Of the session's entries in `copies_`.
+  Outgoing combined_copy(const Session& session, const mqtt::MessagePtr& message) const;
+  /// `newer`: subscriptions that get no copy if they were made after the message.
+  std::vector<Outgoing> copies_for(Session& session, const mqtt::MessagePtr& message,
+                                   const NewSubscriptions* newer);
+  std::vector<Outgoing> parts_of(Session& session, Outgoing combined);
+  std::size_t intercept_copies(Session& session, const mqtt::MessagePtr& message, Now now);
   std::size_t fan_out_merged(const mqtt::MessagePtr& message, Now now);
 
   SubscriptionTable& subscriptions_;

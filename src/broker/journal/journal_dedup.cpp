@@ -14,7 +14,7 @@ constexpr Duration forgetting_interval = std::chrono::seconds(5);
 
 bool SessionJournal::is_repetition(const Session& session, const Outgoing& outgoing) {
   const DedupWindow* window = session.journal ? session.journal->dedup_window.get() : nullptr;
-  if (window == nullptr || outgoing.group || !window->contains(copy_id(outgoing))) return false;
+  if (window == nullptr || outgoing.group || !contains_message(*window, outgoing)) return false;
   wait_for_original_commit();
   return true;
 }
@@ -33,6 +33,18 @@ bool SessionJournal::remember(JournalState& state, DedupId entry) {
     ++remembered_;
   }
   return true;
+}
+
+void SessionJournal::remember_accepted(JournalState& state, const Outgoing& outgoing) {
+  const auto note = [&](std::uint64_t id) {
+    // An earlier copy of the message may have had QoS 1, whose ids are not written.
+    const bool is_new = remember(state, {id, now_.mono}) || legacy_ids_ || state.dedup_window->is_newest(id);
+    if (is_new && outgoing.qos == mqtt::QoS::exactly_once) write_dedup_id(state, id);
+  };
+  note(outgoing.message->id());
+  if (!legacy_ids_) return;
+  for (const std::uint32_t id : outgoing.subscription_ids.values())
+    note(legacy_copy_id(*outgoing.message, id));
 }
 
 void SessionJournal::write_dedup_id(const JournalState& state, std::uint64_t id) {

@@ -226,9 +226,13 @@ bool JournalReplay::give(JournalReceiver receiver, bool exclusive) {
   if (row <= window.finished_max && !std::binary_search(window.open.begin(), window.open.end(), row))
     return false;
   if (receiver.provisional) {
-    const std::uint64_t id = copy_id(receiver.outgoing);
-    if (!owner->replayed.session->arrival->received.ids().insert(id).second && !owner->sent.contains(row))
+    const std::uint64_t id = receiver.outgoing.message->id();
+    MessageIds& known = owner->replayed.session->arrival->received.ids();
+    if (contains_message(known, receiver.outgoing) && !owner->provisional.contains(receiver.outgoing) &&
+        !owner->sent.contains(row))
       return false;
+    known.insert(id);
+    owner->provisional.accepted(receiver.outgoing);
     owner->dedup_ids.push_back(id);
     owner->replayed.state->provisional_max = row;
   }

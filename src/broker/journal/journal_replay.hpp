@@ -109,6 +109,7 @@ class JournalReplay {
     JournalWindow window;
     ReplayedSession replayed;
     std::vector<std::uint64_t> dedup_ids;
+    SiblingCopies provisional;
   };
 
   /// A message that has been read, and how many of receivers_ belong to it.

@@ -213,9 +213,8 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placem
   const bool may_come_again =
       once || troubled || state.staged ||
       (session.moving != Moving::none && session.arrival && !session.arrival->former_owners.empty());
-  if (may_come_again && !outgoing.group && !provisional && outgoing.message->id() != 0) {
-    if (remember(state, {copy_id(outgoing), now_.mono}) && once) write_dedup_id(state, copy_id(outgoing));
-  }
+  if (may_come_again && !outgoing.group && !provisional && outgoing.message->id() != 0)
+    remember_accepted(state, outgoing);
   return row;
 }
 
@@ -223,7 +222,7 @@ void SessionJournal::note_sent(Session& session, InflightEntry& entry) {
   if (entry.outgoing.row == 0) queue(session, entry.outgoing);
   // Replay drops a provisional row with a known id unless the window has it, which at QoS 1 is written later.
   if (entry.outgoing.row <= session.journal->provisional_max && entry.outgoing.qos == mqtt::QoS::exactly_once)
-    write_dedup_id(*session.journal, copy_id(entry.outgoing));
+    write_dedup_id(*session.journal, entry.outgoing.message->id());
   // [MQTT-4.3.3-2] The client detects a duplicate by its packet id, which must survive a crash.
   change_window(session, entry.outgoing.qos == mqtt::QoS::exactly_once ? Urgency::awaited : Urgency::lazy);
 }

@@ -112,6 +112,8 @@ class SessionJournal {
   /// All members have been running, and the disk writing, for about `dedup_retention`.
   bool dedup_ids_expire() const;
   void set_all_members_run(bool all) { all_members_run_ = all; }
+  /// A member needs legacy_copy_id() in replicas and snapshots.
+  void set_legacy_ids(bool on) { legacy_ids_ = on; }
 
   // --- paging: journal_pages.cpp
   /// Reduces the resident messages of an offline queue to Paging::front.
@@ -225,6 +227,7 @@ class SessionJournal {
   void add_inflight(Session& session);
   bool readers_are_late();
   bool remember(JournalState& state, DedupId entry);
+  void remember_accepted(JournalState& state, const Outgoing& outgoing);
   void write_dedup_id(const JournalState& state, std::uint64_t id);
   void expire_dedup_ids(Now now);
   void note_sent(Session& session, InflightEntry& entry);
@@ -264,6 +267,7 @@ class SessionJournal {
   std::size_t remembered_ = 0;  ///< ids, of all sessions
   std::vector<RowNumber> remembering_;
   bool all_members_run_ = true;
+  bool legacy_ids_ = false;
   TimePoint forgets_at_{};
 
   std::deque<GivenBack> given_back_;

@@ -10,7 +10,7 @@
 namespace meshmq::broker {
 
 struct DedupId {
-  std::uint64_t id = 0;  ///< copy_id()
+  std::uint64_t id = 0;
   TimePoint at{};
 };
 
@@ -26,6 +26,7 @@ class DedupWindow {
     return is_new;
   }
   TimePoint oldest() const { return order_[0].at; }
+  bool is_newest(std::uint64_t id) const { return !order_.empty() && order_[order_.size() - 1].id == id; }
   void forget_oldest() { ids_.erase(order_.pop_front().id); }
   template <class Visit>
   void for_each(Visit&& visit) const {

@@ -28,7 +28,7 @@ void sort_consecutive_ids(std::vector<Outgoing>& messages) {
 }  // namespace
 
 void HeldMessages::add(Outgoing outgoing) {
-  if (outgoing.message->id() != 0) ids_.insert(copy_id(outgoing));
+  if (outgoing.message->id() != 0) ids_.insert(outgoing.message->id());
   messages_.push_back(std::move(outgoing));
 }
 

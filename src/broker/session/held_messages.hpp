@@ -14,7 +14,7 @@ namespace meshmq::broker {
 /// are collected here and merged by the time of acceptance. Owned by one session.
 class HeldMessages {
  public:
-  bool contains(const Outgoing& outgoing) const { return ids_.contains(copy_id(outgoing)); }
+  bool contains(const Outgoing& outgoing) const { return ids_.contains(outgoing.message->id()); }
   void add(Outgoing outgoing);
   std::vector<Outgoing> take_if(const std::function<bool(const Outgoing&)>& selects);
   /// Messages that came from one publisher through one node keep their order, whatever their times say.

@@ -16,7 +16,7 @@ bool matches_one_of(const std::vector<std::string>& filters, std::string_view to
 
 /// A session gets one copy for each of its shared groups, besides that for its other subscriptions.
 std::uint64_t received_id(const Outgoing& outgoing) {
-  return copy_id(outgoing) + (outgoing.group ? hash_bytes(outgoing.group->text()) : 0);
+  return outgoing.message->id() + (outgoing.group ? hash_bytes(outgoing.group->text()) : 0);
 }
 
 }  // namespace
@@ -29,8 +29,8 @@ ReceivedMessages::Merge& ReceivedMessages::merge() {
 bool ReceivedMessages::contains(const Outgoing& outgoing) const {
   const std::uint64_t id = outgoing.message->id();
   if (id == 0) return false;
-  return ids_.contains(received_id(outgoing)) || (!outgoing.group && ids_.contains(id)) ||
-         delivered_by_merged(outgoing);
+  if (outgoing.group) return ids_.contains(received_id(outgoing));
+  return contains_message(ids_, outgoing) || delivered_by_merged(outgoing);
 }
 
 bool ReceivedMessages::insert(const Outgoing& outgoing) {

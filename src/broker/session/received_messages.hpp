@@ -8,16 +8,46 @@
 #include <string>
 #include <vector>
 
+#include <algorithm>
 #include "broker/contract/outgoing.hpp"
 
 namespace meshmq::broker {
 
-/// One message makes several copies for a client whose subscriptions have different identifiers. The id of
-/// the message itself stands for all of them.
-inline std::uint64_t copy_id(const Outgoing& outgoing) {
-  const auto ids = outgoing.subscription_ids.values();
-  return outgoing.message->id() + (ids.empty() ? 0 : ids.front() * 0x9E3779B97F4A7C15);
+/// Version 0.3 and earlier remember each copy of a message under an id of its own.
+inline std::uint64_t legacy_copy_id(const mqtt::Message& message, std::uint32_t subscription_id) {
+  return message.id() + subscription_id * 0x9E3779B97F4A7C15;
 }
+
+/// The test for duplicates: the id of a message stands for all its copies.
+template <class Ids>
+bool contains_message(const Ids& ids, const Outgoing& outgoing) {
+  const auto has_copy = [&](std::uint32_t id) { return ids.contains(legacy_copy_id(*outgoing.message, id)); };
+  return ids.contains(outgoing.message->id()) ||
+         std::ranges::any_of(outgoing.subscription_ids.values(), has_copy);
+}
+
+/// For reading a stored queue, in which the copies of one message follow each other. Only the first is tested.
+class SiblingCopies {
+ public:
+  /// Whether this is a further copy of the message that was accepted last.
+  bool contains(const Outgoing& outgoing) const {
+    return !outgoing.group && message_ != 0 && outgoing.message->id() == message_ &&
+           identifier_of(outgoing) != identifier_;
+  }
+  void accepted(const Outgoing& outgoing) {
+    if (outgoing.group || contains(outgoing)) return;
+    message_ = outgoing.message->id();
+    identifier_ = identifier_of(outgoing);
+  }
+
+ private:
+  static std::uint32_t identifier_of(const Outgoing& outgoing) {
+    return outgoing.subscription_ids.empty() ? 0 : outgoing.subscription_ids.values().front();
+  }
+
+  std::uint64_t message_ = 0;
+  std::uint32_t identifier_ = 0;  ///< of its first copy
+};
 
 /// The id of a copy that was sent at QoS 0, which the journal does not record.
 inline std::uint64_t downgraded_id(const mqtt::Message& message) {
@@ -36,7 +66,6 @@ struct Delivered {
 /// Arrival. The journal's DedupWindow ages its ids, and snapshots carry the two in separate fields.
 class ReceivedMessages {
  public:
-  /// Ids of messages, or of their copies.
   MessageIds& ids() { return ids_; }
   /// What the local session had delivered when another was merged into it.
   Delivered& before_merge() { return merge().local; }

@@ -4,7 +4,7 @@ namespace meshmq::broker {
 
 void remember_waiting(Arrival& arrival, const Outgoing& outgoing, mqtt::QoS from) {
   if (outgoing.qos >= from && !outgoing.group && outgoing.message->id() != 0)
-    arrival.received.ids().insert(copy_id(outgoing));
+    arrival.received.ids().insert(outgoing.message->id());
 }
 
 void remember_waiting(Session& session, mqtt::QoS from) {

@@ -29,7 +29,7 @@ void ArrivalBuffer::drain(Session& session, Now now) {
     world_.journal.drop(session, outgoing);
     outgoing.row = 0;
     if (!arrival.received.insert(outgoing)) continue;
-    world_.delivery.deliver_late(session, std::move(outgoing), now);
+    deliver(session, std::move(outgoing), now);
   }
 }
 
@@ -145,14 +145,13 @@ void ArrivalBuffer::take_relayed(Session& session, Outgoing outgoing, Relayed ho
     return;
   }
   if (!arrival.received.insert_indirect(outgoing)) return;
-  world_.delivery.deliver_late(session, std::move(outgoing), now);
+  deliver(session, std::move(outgoing), now);
 }
 
 void ArrivalBuffer::take_hint(Session& session, Outgoing outgoing, Now now) {
   // During a move, a hint would overtake older messages that are still being relayed.
   const bool holds = session.arrival && (session.arrival->buffering || holding_.restored);
-  if (!holds || !hold(session, outgoing, now))
-    world_.delivery.deliver_late(session, std::move(outgoing), now);
+  if (!holds || !hold(session, outgoing, now)) deliver(session, std::move(outgoing), now);
 }
 
 bool ArrivalBuffer::predates_subscriptions(Session& session, const mqtt::Message& message) const {
@@ -163,6 +162,13 @@ bool ArrivalBuffer::predates_subscriptions(Session& session, const mqtt::Message
       predates = session.arrival->new_subscriptions.made_after(SubscriptionTable::filter_of(list), message);
   });
   return predates;
+}
+
+void ArrivalBuffer::deliver(Session& session, Outgoing outgoing, Now now) {
+  if (world_.journal.is_repetition(session, outgoing)) return;
+  world_.dispatcher.split(session, std::move(outgoing), [&](Outgoing copy) {
+    world_.delivery.deliver_late(session, std::move(copy), now);
+  });
 }
 
 Outgoing ArrivalBuffer::provisional(Session& session, Outgoing outgoing) {
@@ -215,7 +221,7 @@ void ArrivalBuffer::release_held(Session& session, Now now) {
   for (Outgoing& outgoing : std::move(*std::exchange(session.arrival->held, nullptr)).merged()) {
     world_.journal.drop(session, outgoing);
     outgoing.row = 0;
-    world_.delivery.deliver_late(session, std::move(outgoing), now);
+    deliver(session, std::move(outgoing), now);
   }
 }
 

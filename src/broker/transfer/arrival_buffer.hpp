@@ -75,6 +75,8 @@ class ArrivalBuffer {
     std::uint64_t last_id = 0;  ///< the copies of one message share its bytes
   };
 
+  /// Delivers all copies of the message, unless the journal knows it.
+  void deliver(Session& session, Outgoing outgoing, Now now);
   /// For Arrival::buffered.
   Outgoing provisional(Session& session, Outgoing outgoing);
   /// False: a limit is reached, and the caller delivers the message.

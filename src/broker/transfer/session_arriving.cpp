@@ -157,8 +157,7 @@ bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now
   if (session.moving == Moving::expected || session.moving == Moving::ending) return true;
   if (arrivals_.skips(session, *outgoing.message)) return true;
   if (session.moving == Moving::leaving) {
-    world_.node.sessions.relay(session.client_id, outgoing);
-    keep(session, outgoing);
+    relay_and_keep(session, outgoing);
     return true;
   }
   return arrivals_.take_direct(session, outgoing, now);

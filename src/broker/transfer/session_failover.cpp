@@ -52,9 +52,9 @@ void SessionTransfer::follow(const JournalHint& late, Now now) {
     if (const CutPtr created = session.creation_cut(); created && created->covers(*late.message)) return;
     if (arrivals_.predates_subscriptions(session, *late.message)) return;
     if (session.arrival && session.arrival->received.ids().contains(downgraded_id(*late.message))) return;
+    if (outgoing.combined == Combined::all) outgoing.combined = Combined::without_qos0;
     if (session.moving == Moving::leaving) {
-      world_.node.sessions.relay(session.client_id, outgoing);
-      keep(session, std::move(outgoing));
+      relay_and_keep(session, outgoing);
     } else if (session.journal) {
       arrivals_.take_hint(session, std::move(outgoing), now);
     }

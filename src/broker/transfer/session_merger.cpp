@@ -155,10 +155,7 @@ void SessionMerger::merge_messages(Session& session, IncomingSession& incoming, 
   }
   while (other.has_waiting()) waiting.push_back(other.queue->pop());
   MessageIds got = other.arrival->received.ids();
-  for (const Outgoing& outgoing : waiting) {
-    got.erase(outgoing.message->id());
-    got.erase(copy_id(outgoing));
-  }
+  for (const Outgoing& outgoing : waiting) got.erase(outgoing.message->id());
   arrival.received.by_merged().ids.merge(got);
   for (const SavedSubscription& subscription : incoming.subscriptions) {
     arrival.new_subscriptions.erase(subscription.filter);
@@ -166,11 +163,19 @@ void SessionMerger::merge_messages(Session& session, IncomingSession& incoming, 
       arrival.received.by_merged().filters.push_back(subscription.filter);
   }
   if (!session.online && complete) drop_delivered_by_merged(session);
+  SiblingCopies siblings;
   for (Outgoing& outgoing : waiting) {
     // A direct copy may be buffered, and then is not marked as seen yet.
-    if (!arrival.received.insert_indirect(outgoing)) continue;
-    world_.delivery.deliver_late(session, std::move(outgoing), now);
+    const bool is_new = arrival.received.insert_indirect(outgoing);
+    inherit(session, std::move(outgoing), is_new, siblings, now);
   }
+}
+
+void SessionMerger::inherit(Session& session, Outgoing outgoing, bool is_new, SiblingCopies& siblings,
+                            Now now) {
+  if (!siblings.contains(outgoing) && (!is_new || world_.journal.is_repetition(session, outgoing))) return;
+  siblings.accepted(outgoing);
+  world_.delivery.deliver_late(session, std::move(outgoing), now);
 }
 
 void SessionMerger::note_delivered(const Session& session, Delivered& delivered) const {
@@ -230,7 +235,7 @@ void SessionMerger::begin_paged_merge(Session& session, IncomingSession& incomin
 bool SessionMerger::continue_merge(std::string_view client_id, Now now) {
   const auto it = merging_.find(client_id);
   if (it == merging_.end()) return true;
-  const PagedMerge& merging = it->second;
+  PagedMerge& merging = it->second;
   Session* session = world_.sessions.find(client_id);
   Session* staged = backlogs_.find(merging.backlog, client_id);
   if (staged != nullptr && session != nullptr && session->serial == merging.serial && session->arrival) {
@@ -251,8 +256,7 @@ bool SessionMerger::continue_merge(std::string_view client_id, Now now) {
   return true;
 }
 
-void SessionMerger::merge_paged_message(Session& session, const PagedMerge& merging, Outgoing outgoing,
-                                        Now now) {
+void SessionMerger::merge_paged_message(Session& session, PagedMerge& merging, Outgoing outgoing, Now now) {
   if (merging.needless && merging.needless(session, outgoing)) return;
   // Another user may have resumed the session since the merge began.
   const bool authorize = session.zone->reauthorize_sessions &&
@@ -260,15 +264,14 @@ void SessionMerger::merge_paged_message(Session& session, const PagedMerge& merg
   if (authorize && !may_inherit_message(world_, session, outgoing))
     return count_discard(world_.metrics, Discard::other_identity);
   Arrival& arrival = *session.arrival;
-  for (const std::uint64_t id : {outgoing.message->id(), copy_id(outgoing)}) {
-    if (!merging.delivered_earlier.contains(id)) arrival.received.by_merged().ids.erase(id);
-  }
+  const std::uint64_t id = outgoing.message->id();
+  if (!merging.delivered_earlier.contains(id)) arrival.received.by_merged().ids.erase(id);
   if (arrival.received.delivered_before_merge(outgoing)) return;
   // Beyond this many ids, only the journal's deduplication window catches later copies.
   const bool is_new = arrival.received.ids().size() < ArrivalBuffer::buffered_max
                           ? arrival.received.insert(outgoing)
                           : !arrival.received.contains(outgoing);
-  if (is_new) world_.delivery.deliver_late(session, std::move(outgoing), now);
+  inherit(session, std::move(outgoing), is_new, merging.siblings, now);
 }
 
 void SessionMerger::end_paged_merge(Session& session, const PagedMerge& merging) {

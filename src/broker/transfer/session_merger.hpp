@@ -60,6 +60,7 @@ class SessionMerger {
     MessageIds delivered_earlier{};
     /// Queued here, and either delivered by the other session or still in its queue.
     std::vector<Outgoing> suspects{};
+    SiblingCopies siblings{};
   };
 
   /// An expired session lives on only in a session with the same id. Returns the test for paged messages.
@@ -74,8 +75,10 @@ class SessionMerger {
   void merge_messages(Session& session, IncomingSession& incoming, bool complete, Now now);
   /// Since the session arrived here.
   void note_delivered(const Session& session, Delivered& delivered) const;
+  /// Delivers a message of the other session's queue. `is_new`: according to the session's ReceivedMessages.
+  void inherit(Session& session, Outgoing outgoing, bool is_new, SiblingCopies& siblings, Now now);
   void drop_delivered_by_merged(Session& session);
-  void merge_paged_message(Session& session, const PagedMerge& merging, Outgoing outgoing, Now now);
+  void merge_paged_message(Session& session, PagedMerge& merging, Outgoing outgoing, Now now);
   void end_paged_merge(Session& session, const PagedMerge& merging);
 
   World& world_;

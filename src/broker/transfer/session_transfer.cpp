@@ -99,10 +99,23 @@ bool SessionTransfer::discard(std::string_view client_id, Now now) {
   return true;
 }
 
+/// Each copy is relayed, because a new owner of version 0.3 does not split them.
+void SessionTransfer::relay_and_keep(Session& forwarder, const Outgoing& outgoing) {
+  world_.dispatcher.split(forwarder, outgoing, [&](const Outgoing& copy) {
+    world_.node.sessions.relay(forwarder.client_id, copy);
+  });
+  keep(forwarder, outgoing);
+}
+
 /// Queues a relayed message for take_back(), in case the new owner never receives it.
 void SessionTransfer::keep(Session& forwarder, Outgoing outgoing) {
   if (world_.journal.is_repetition(forwarder, outgoing)) return;
-  if (forwarder.arrival && !forwarder.arrival->received.ids().insert(copy_id(outgoing)).second) return;
+  if (forwarder.arrival && !forwarder.arrival->received.ids().insert(outgoing.message->id()).second) return;
+  world_.dispatcher.split(forwarder, std::move(outgoing),
+                          [&](Outgoing copy) { keep_copy(forwarder, std::move(copy)); });
+}
+
+void SessionTransfer::keep_copy(Session& forwarder, Outgoing outgoing) {
   if (outgoing.qos == mqtt::QoS::at_most_once && !forwarder.zone->queue_store_qos0) return;
   if (!forwarder.queue) forwarder.queue = std::make_unique<MessageQueue>();
   const std::uint16_t priority = forwarder.zone->queue_priorities.of(outgoing.message->topic());

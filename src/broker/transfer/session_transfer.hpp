@@ -165,7 +165,9 @@ class SessionTransfer final : public Diversion {
                          SubscribeToken token, std::vector<SubscribeFilter>& filters);
   void relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now);
   bool is_known(std::string_view client_id, const Outgoing& outgoing) const;
+  void relay_and_keep(Session& forwarder, const Outgoing& outgoing);
   void keep(Session& forwarder, Outgoing outgoing);
+  void keep_copy(Session& forwarder, Outgoing outgoing);
   void join_group(Session& session, const SavedSubscription& wanted);
 
   struct Leaving {

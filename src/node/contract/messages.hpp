@@ -315,6 +315,7 @@ struct MembersChanged {
   bool complete = true;      ///< all others are reachable
   bool may_resend = false;   ///< see absent_nodes_may_resend()
   bool older_nodes = false;  ///< a member is not known to have cluster::wire::feature_identity
+  bool legacy_ids = false;   ///< the same for cluster::wire::feature_message_ids
 
   friend bool operator==(const MembersChanged&, const MembersChanged&) = default;
 };

@@ -70,6 +70,7 @@ void WorkerSessions::handle(const MembersChanged& m, Now) {
   alone_ = m.alone;
   all_members_run_ = m.complete && !m.may_resend;
   worker_.broker.publishing().older_nodes().present = m.older_nodes;
+  worker_.broker.journal().set_legacy_ids(m.legacy_ids);
   worker_.broker.journal().set_all_members_run(all_members_run_ && !promoting_);
 }
 
