@@ -35,15 +35,16 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
   if ((!twice_.empty() || !message->sequenced()) && comes_again(*message)) [[unlikely]]
     return deliver_again(message, now);
   frames_.begin(*message, observation_.looks_at(*message, now), now);
-  std::uint32_t signatures = 0;
-  for (const SubscriberList* list : lists_) signatures |= list->signature();
-  recent_.add(*message, now.mono, signatures);
   watermarks_.observe(*message);
   fresh_.note(message);
   std::size_t count = 0;
   if (lists_.size() == 1) {
+    recent_.add(*message, now.mono, lists_.front()->filter_hash(), true);
     count = fan_out(*lists_.front(), message, now);
   } else {
+    std::uint32_t signatures = 0;
+    for (const SubscriberList* list : lists_) signatures |= RecentMessages::signature(list->filter_hash());
+    recent_.add(*message, now.mono, signatures);
     for (SubscriberList* list : lists_) merge(*list, *message);
     count = fan_out_merged(message, now);
   }

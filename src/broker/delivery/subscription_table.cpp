@@ -16,9 +16,8 @@ void SubscriberList::remove(std::uint32_t index) {
   last.session->subscriptions[last.position].index = index;
 }
 
-void SubscriberList::set_signature(std::string_view filter) {
-  const std::uint64_t hash = hash_bytes(filter);
-  signature_ = 1U << (hash & 31) | 1U << (hash >> 5 & 31) | 1U << (hash >> 10 & 31);
+void SubscriberList::set_filter_hash(std::string_view filter) {
+  filter_hash_ = static_cast<std::uint32_t>(hash_bytes(filter));
 }
 
 SubscriptionTable::Subscribed SubscriptionTable::subscribe(Session& session, std::string_view filter,
@@ -26,7 +25,7 @@ SubscriptionTable::Subscribed SubscriptionTable::subscribe(Session& session, std
                                                            SubscribeToken token) {
   SubscriberList& list = table_.insert(filter).first;
   const bool is_first = list.empty();
-  if (is_first) list.set_signature(filter);
+  if (is_first) list.set_filter_hash(filter);
   const bool is_new = add(session, list, options);
   const bool add_route = is_first || list.awaits_route();
   if (add_route) list.await_route(token);

@@ -64,14 +64,14 @@ class SubscriberList {
     if (route_pending_ == token) route_pending_ = {};
   }
 
-  /// Up to three bits that depend on the filter: see RecentMessages.
-  std::uint32_t signature() const { return signature_; }
-  void set_signature(std::string_view filter);
+  /// See RecentMessages.
+  std::uint32_t filter_hash() const { return filter_hash_; }
+  void set_filter_hash(std::string_view filter);
 
  private:
   OneOrMany<Subscriber> all_;
   SubscribeToken route_pending_;
-  std::uint32_t signature_ = 0;
+  std::uint32_t filter_hash_ = 0;
 };
 
 /// Keeps both sides of every subscription in step: the filter's list and the session's. Thread rule: one

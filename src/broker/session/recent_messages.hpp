@@ -26,11 +26,19 @@ class RecentMessages {
     TimePoint at{};
     mqtt::QoS qos{};
     bool sequenced = false;
-    std::uint32_t signatures = 0;  ///< of the SubscriberLists that it matched, as a Bloom filter
+    bool one_filter = false;
+    /// The hash of the one filter that it matched, or the union of the signatures of several.
+    std::uint32_t filters = 0;
   };
 
-  void add(const mqtt::Message& message, TimePoint now, std::uint32_t signatures = UINT32_MAX) {
-    ring_[end_++ % capacity] = {message.id(), now, message.qos(), message.sequenced(), signatures};
+  /// Up to three bits, for a Bloom filter.
+  static std::uint32_t signature(std::uint32_t filter_hash) {
+    return 1U << (filter_hash & 31) | 1U << (filter_hash >> 5 & 31) | 1U << (filter_hash >> 10 & 31);
+  }
+
+  void add(const mqtt::Message& message, TimePoint now, std::uint32_t filters = UINT32_MAX,
+           bool one_filter = false) {
+    ring_[end_++ % capacity] = {message.id(), now, message.qos(), message.sequenced(), one_filter, filters};
   }
   DispatchPosition begin() const { return end_ - DispatchPosition{capacity}; }
   /// The position of the next message.

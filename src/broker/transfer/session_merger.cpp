@@ -5,6 +5,7 @@
 
 #include "broker/channel/subscribe/session_acl.hpp"
 #include "broker/session/older_nodes.hpp"
+#include "broker/transfer/recent_matches.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
@@ -13,14 +14,6 @@ namespace {
 
 bool is_same_session(const Session& a, const Session& b) {
   return a.id != 0 && b.id != 0 ? a.id == b.id : OlderNodes::is_same_creation(a.created_at, b.created_at);
-}
-
-bool may_have_matched(const Session& session, const RecentMessages::Entry& entry) {
-  constexpr std::size_t subscriptions_compared_max = 64;
-  return session.subscriptions.size() > subscriptions_compared_max ||
-         std::any_of(
-             session.subscriptions.begin(), session.subscriptions.end(),
-             [&](const SubscriptionRef& ref) { return (ref.list->signature() & ~entry.signatures) == 0; });
 }
 
 /// From the window and the resident queue. Returns the number of messages.
@@ -183,8 +176,9 @@ void SessionMerger::note_delivered(const Session& session, Delivered& delivered)
   if (session.journal) delivered.ids.clear();
   // Thousands of sessions merge at once, so each keeps only the ids that it may have received.
   const auto groups = shared_subscriptions(session);
+  const RecentMatches matches(session);
   world_.dispatcher.recent().since(session.subscribed_at, session.cutover(), [&](const auto& entry) {
-    if (!groups.empty() || may_have_matched(session, entry)) delivered.ids.insert(entry.id);
+    if (!groups.empty() || matches.contains(entry)) delivered.ids.insert(entry.id);
   });
   delivered.filters.clear();
   for (const SubscriptionRef& ref : session.subscriptions) {

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "broker/delivery/shared_groups.hpp"
+#include "broker/transfer/recent_matches.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
@@ -130,8 +131,10 @@ std::vector<std::uint64_t> seen_by(const Session& session, const RecentMessages*
   if (recent != nullptr) {
     // For copies that no cut covers. The limit keeps snapshots small.
     const TimePoint oldest = now.mono - std::chrono::seconds(1);
+    const RecentMatches matches(session);
     recent->since(session.subscribed_at, session.cutover(), [&](const RecentMessages::Entry& entry) {
-      if (entry.at >= oldest && (!incomplete || entry.qos == mqtt::QoS::at_most_once))
+      if (entry.at >= oldest && (!incomplete || entry.qos == mqtt::QoS::at_most_once) &&
+          matches.contains(entry))
         seen.push_back(entry.id);
     });
   }
