@@ -110,6 +110,7 @@ ControlStats ControlParts::stats() const {
           .session_copies = copies.streams().replica_nodes().size(),
           .copy_lag = copies.streams().lag(),
           .promoted_sessions = copies.promoted_sessions(),
+          .stored_ids_overflow = journal.dedup_overflow(),
           .session_store_bytes = journal.message_bytes(),
           .messages_spared = journal.spared_messages(),
           .commit_latency = journal.commit_latency(),

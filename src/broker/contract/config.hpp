@@ -11,6 +11,7 @@
 #include "base/short_string.hpp"
 #include "base/time.hpp"
 #include "broker/contract/auto_subscription.hpp"
+#include "broker/contract/dedup_limits.hpp"
 #include "broker/contract/flapping.hpp"
 #include "broker/contract/paging.hpp"
 #include "broker/contract/queue_priorities.hpp"
@@ -106,6 +107,7 @@ struct Config {
   Duration message_lateness_max = std::chrono::seconds(60);  ///< node: cluster.forward_keep
   std::string zone_name = {};  ///< identifies the zone across nodes and starts; empty: its number does
   Paging paging = {};          ///< node
+  DedupLimits dedup = {};      ///< node
   std::vector<Config> more_zones = {};  ///< node: zone 1, 2, ...
 
   /// `${zone}`. A listener with its own limits or mountpoint has a copy of its zone, named `ZONE of KEY`.

@@ -104,6 +104,8 @@ struct Metrics {
   std::uint64_t session_takeovered = 0;
   std::uint64_t subscriptions_exclusive_lost = 0;  ///< another client had held them for longer
   std::uint64_t session_jobs_overdue = 0;          ///< see PacedJobs::patience
+  std::uint64_t session_dedup_overflow = 0;        ///< see DedupLimits
+  std::uint64_t session_order_overflow = 0;        ///< see ArrivalBuffer::buffered_max
   std::uint64_t session_discarded = 0;
   std::uint64_t session_terminated = 0;
   // Packets that were delayed or refused, by the zone key that limited them.

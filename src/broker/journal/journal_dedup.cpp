@@ -6,8 +6,6 @@ namespace meshmq::broker {
 
 namespace {
 
-constexpr std::size_t session_ids_max = 65'536;
-constexpr std::size_t worker_ids_max = 500'000;
 constexpr Duration forgetting_interval = std::chrono::seconds(5);
 
 }  // namespace
@@ -26,9 +24,11 @@ bool SessionJournal::remember(JournalState& state, DedupId entry) {
   }
   if (!state.dedup_window->insert(entry)) return false;
   // A session below its share keeps its ids, however many the busy ones have used.
-  const std::size_t share = std::max<std::size_t>(worker_ids_max / remembering_.size(), 1);
-  if (state.dedup_window->size() > (remembered_ < worker_ids_max ? session_ids_max : share)) {
+  const std::size_t share = std::max<std::size_t>(config_.dedup.worker_ids / remembering_.size(), 1);
+  if (state.dedup_window->size() >
+      (remembered_ < config_.dedup.worker_ids ? config_.dedup.session_ids : share)) {
     state.dedup_window->forget_oldest();
+    ++dedup_overflow_;
   } else {
     ++remembered_;
   }

@@ -14,9 +14,6 @@ void end_queue_stream(Session& session) {
   if (stream && !stream->retained.empty()) session.retained_backlog->put_back(std::move(stream->retained));
 }
 
-/// A session that has moved or restarted remembers this many paged-in QoS 2 messages; see remember_waiting().
-constexpr std::size_t paged_in_ids_max = 100'000;
-
 /// Collects rows until the page is full.
 struct PageBuilder {
   PageSize limit;
@@ -257,8 +254,12 @@ void SessionJournal::make_resident(Session& session, std::vector<StoredMessage>&
   for (const auto& [outgoing, exclusive] : messages) {
     if (!session.queue->page_in(outgoing)) continue;
     state.open.push_back(MessageRow::of(outgoing, exclusive));
-    if (session.arrival && session.arrival->received.ids().size() < paged_in_ids_max)
+    if (!session.arrival || outgoing.qos != mqtt::QoS::exactly_once) continue;
+    if (session.arrival->received.ids().size() < config_.dedup.arrival_ids) {
       remember_waiting(*session.arrival, outgoing);
+    } else {
+      ++dedup_overflow_;
+    }
   }
   sort_open(state.open, known);
 }

@@ -114,6 +114,8 @@ class SessionJournal {
   void set_all_members_run(bool all) { all_members_run_ = all; }
   /// A member needs legacy_copy_id() in replicas and snapshots.
   void set_legacy_ids(bool on) { legacy_ids_ = on; }
+  /// The ids that DedupLimits have cost since the last call.
+  std::uint64_t take_dedup_overflow() { return std::exchange(dedup_overflow_, 0); }
 
   // --- paging: journal_pages.cpp
   /// Reduces the resident messages of an offline queue to Paging::front.
@@ -268,6 +270,7 @@ class SessionJournal {
   std::vector<RowNumber> remembering_;
   bool all_members_run_ = true;
   bool legacy_ids_ = false;
+  std::uint64_t dedup_overflow_ = 0;
   TimePoint forgets_at_{};
 
   std::deque<GivenBack> given_back_;

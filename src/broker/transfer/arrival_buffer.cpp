@@ -56,8 +56,15 @@ void ArrivalBuffer::forget_old_ids(Session& session, Now now) const {
   if (session.moving != Moving::settled || !world_.journal.dedup_ids_expire()) return;
   MessageIds& ids = session.arrival->received.ids();
   const TimePoint settled_at = session.arrival->due - world_.config.message_lateness_max;
-  if (settled_at + SessionJournal::dedup_retention <= now.mono || ids.size() >= buffered_max)
+  if (settled_at + SessionJournal::dedup_retention <= now.mono ||
+      !has_room_for_id(session, world_.config.dedup.arrival_ids))
     ids = MessageIds();
+}
+
+bool ArrivalBuffer::has_room_for_id(Session& session, std::size_t limit) const {
+  const bool has_room = session.arrival->received.ids().size() < limit;
+  if (!has_room) ++world_.metrics.session_dedup_overflow;
+  return has_room;
 }
 
 void ArrivalBuffer::tick(Now now) {
@@ -107,17 +114,18 @@ bool ArrivalBuffer::take_direct(Session& session, const Outgoing& outgoing, Now 
     return true;
   }
   const bool downgraded = outgoing.qos == mqtt::QoS::at_most_once && message.qos() != outgoing.qos;
-  if (downgraded && !arrival.former_owners.empty() &&
-      arrival.received.ids().size() < RecentMessages::capacity / 4)
+  if (downgraded && !arrival.former_owners.empty() && has_room_for_id(session, RecentMessages::capacity / 4))
     arrival.received.ids().insert(downgraded_id(message));
   if (session.moving == Moving::settled) return holding_.restored && hold(session, outgoing, now);
   if (arrival.buffering) {
     arrival.buffered.push_back(provisional(session, outgoing));
-    if (arrival.buffered.size() >= buffered_max) drain(session, now);
+    if (arrival.buffered.size() < buffered_max) return true;
+    ++world_.metrics.session_order_overflow;
+    drain(session, now);
     return true;
   }
   const bool remembers = arrival.relaying || (outgoing.qos == mqtt::QoS::exactly_once &&
-                                              arrival.received.ids().size() < remembered_max);
+                                              has_room_for_id(session, world_.config.dedup.unmerged_ids));
   return (remembers && !arrival.received.insert(outgoing)) ||
          (holding_.restored && hold(session, outgoing, now));
 }
@@ -192,6 +200,7 @@ void ArrivalBuffer::hold_for_restored(bool on, Now now) {
 
 bool ArrivalBuffer::hold(Session& session, Outgoing outgoing, Now now) {
   if (holding_.copies >= buffered_max || holding_.bytes >= held_bytes_max) {
+    ++world_.metrics.session_order_overflow;
     world_.log.warning("Too many buffered messages to merge by time: they are queued as they arrive");
     release_all_held(now);
     holding_.restored = false;

@@ -23,8 +23,6 @@ class ArrivalBuffer {
   static constexpr std::size_t held_bytes_max = 64 * 1024 * 1024;
   /// How long direct messages wait for a former owner that does not answer, to preserve their order.
   static constexpr Duration buffering_max = std::chrono::seconds(3);
-  /// QoS 2 ids that a session remembers while an older one is unreachable; later ones may be duplicated.
-  static constexpr std::size_t remembered_max = 10'000;
 
   explicit ArrivalBuffer(World& world) : world_(world) {}
 
@@ -54,6 +52,8 @@ class ArrivalBuffer {
   void hold_for_restored(bool on, Now now);
   void release_held(Session& session, Now now);
   void release_all_held(Now now);
+  /// Whether the session's ReceivedMessages are below this limit. If not, that is counted.
+  bool has_room_for_id(Session& session, std::size_t limit) const;
   /// Before a snapshot.
   void forget_old_ids(Session& session, Now now) const;
 

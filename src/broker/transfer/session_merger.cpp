@@ -262,7 +262,7 @@ void SessionMerger::merge_paged_message(Session& session, PagedMerge& merging, O
   if (!merging.delivered_earlier.contains(id)) arrival.received.by_merged().ids.erase(id);
   if (arrival.received.delivered_before_merge(outgoing)) return;
   // Beyond this many ids, only the journal's deduplication window catches later copies.
-  const bool is_new = arrival.received.ids().size() < ArrivalBuffer::buffered_max
+  const bool is_new = arrivals_.has_room_for_id(session, world_.config.dedup.arrival_ids)
                           ? arrival.received.insert(outgoing)
                           : !arrival.received.contains(outgoing);
   inherit(session, std::move(outgoing), is_new, merging.siblings, now);

@@ -17,6 +17,7 @@ struct Stamp {
   std::uint64_t time = 0;
   std::string writer;
 
+  WallMillis wall() const { return static_cast<WallMillis>(time >> 16); }
   friend auto operator<=>(const Stamp&, const Stamp&) = default;
 };
 

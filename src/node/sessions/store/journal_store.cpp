@@ -259,9 +259,10 @@ void JournalStore::tick(Now now) {
     incomplete_at_ = now.mono;
   for (; !dedup_rows_.empty(); dedup_rows_.pop_front()) {
     const DedupRow& oldest = dedup_rows_.front();
-    if (dedup_id_count_ <= dedup_ids_max &&
-        std::max(oldest.since, incomplete_at_) + broker::SessionJournal::dedup_retention > now.mono)
-      return;
+    if (std::max(oldest.since, incomplete_at_) + broker::SessionJournal::dedup_retention > now.mono) {
+      if (dedup_id_count_ <= config_.broker.dedup.stored_ids) return;
+      dedup_overflow_ += oldest.ids;
+    }
     erase(RowKind::dedup, oldest.row);
     dedup_id_count_ -= oldest.ids;
   }

@@ -39,9 +39,6 @@ class JournalReplication {
 /// At a start, sessions go to the workers that own their client ids now. Thread rule: one owner.
 class JournalStore final : public ControlPart, private StorePort {
  public:
-  /// The limit of deduplication ids on disk.
-  static constexpr std::size_t dedup_ids_max = 1'000'000;
-
   JournalStore(const Config& config, ControlPorts& ports, const cluster::Cluster& cluster, Sessions& sessions,
                Alarms& alarms, Logger log);
 
@@ -76,6 +73,8 @@ class JournalStore final : public ControlPart, private StorePort {
   std::size_t size() const;
   std::size_t message_bytes() const { return message_bytes_; }
   std::uint64_t spared_messages() const { return spared_; }
+  /// Ids that were erased early: see DedupLimits::stored_ids.
+  std::uint64_t dedup_overflow() const { return dedup_overflow_; }
   const Histogram& commit_latency() const { return commit_latency_; }
   JournalReads& reads() { return reads_; }
   StoreWriter& writer() { return writer_; }
@@ -129,6 +128,7 @@ class JournalStore final : public ControlPart, private StorePort {
   broker::PagedIndex garbage_;  ///< messages that no session needed at the start
   std::deque<DedupRow> dedup_rows_;
   std::size_t dedup_id_count_ = 0;
+  std::uint64_t dedup_overflow_ = 0;
   TimePoint incomplete_at_{};       ///< when a member was last unreachable
   std::vector<std::size_t> sizes_;  ///< durable sessions of each worker
   bool worker_acks_ = false;
