@@ -142,7 +142,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   const WorkerContext worker_;
   const cluster::RouteReader& routes_;
   ForwardLinks links_;
-  HintReplay hint_replay_{worker_, links_, [this](const Envelope& envelope) { return offer_here(envelope); }};
+  HintReplay hint_replay_;
   HintedHandoff handoff_{worker_, links_, hint_replay_};
   PublishWaits waits_{worker_, handoff_, now_};
   WorkerAcks worker_acks_{worker_, [this](WorkerAcks::Sender sender) { committed(sender); }};

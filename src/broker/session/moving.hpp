@@ -14,6 +14,7 @@
 #include "broker/session/former_owners.hpp"
 #include "broker/session/held_messages.hpp"
 #include "broker/session/new_subscriptions.hpp"
+#include "broker/session/outbox_ranges.hpp"
 #include "broker/session/received_messages.hpp"
 #include "broker/session/recent_messages.hpp"
 
@@ -74,6 +75,7 @@ struct Arrival {
   bool remember = false;
   FormerOwners former_owners;
   NewSubscriptions new_subscriptions;
+  OutboxRanges offered;
   std::vector<DedupId> inherited;  ///< until the journal here has them
 };
 

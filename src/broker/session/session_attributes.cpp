@@ -22,6 +22,7 @@ enum class AttributeTag : std::uint8_t {
   new_subscriptions = 2,
   move = 3,
   connection = 4,
+  outbox_ranges = 5,
   client_attributes = 9
 };
 
@@ -53,6 +54,9 @@ void write_tagged_attributes(ByteWriter& out, const Session& session, const Move
   if (session.arrival && !session.arrival->new_subscriptions.empty())
     write_attribute(out, AttributeTag::new_subscriptions,
                     [&](ByteWriter& w) { session.arrival->new_subscriptions.write(w); });
+  if (session.arrival && !session.arrival->offered.empty())
+    write_attribute(out, AttributeTag::outbox_ranges,
+                    [&](ByteWriter& w) { session.arrival->offered.write(w); });
   if (move == nullptr) return;
   write_attribute(out, AttributeTag::move, [&](ByteWriter& w) {
     w.u64(static_cast<std::uint64_t>(move->exported_at));
@@ -78,6 +82,9 @@ bool read_attribute(AttributeTag tag, std::string_view value, SessionAttributes&
       break;
     case AttributeTag::new_subscriptions:
       attributes.new_subscriptions.read(r);
+      break;
+    case AttributeTag::outbox_ranges:
+      attributes.offered.read(r);
       break;
     case AttributeTag::move:
       attributes.move = MoveAttributes{r.time(), std::string(r.bytes32())};

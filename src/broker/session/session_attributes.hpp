@@ -8,6 +8,7 @@
 
 #include "broker/contract/saved_zone.hpp"
 #include "broker/session/new_subscriptions.hpp"
+#include "broker/session/outbox_ranges.hpp"
 #include "topic/placeholders.hpp"
 
 namespace meshmq::broker {
@@ -41,6 +42,7 @@ struct SessionAttributes {
   SavedConnection connection{};  ///< the last one
   std::optional<MoveAttributes> move{};
   topic::Attributes client_attributes{};
+  OutboxRanges offered{};
 };
 
 /// The session must have a zone.

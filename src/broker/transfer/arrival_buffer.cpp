@@ -162,6 +162,16 @@ void ArrivalBuffer::take_hint(Session& session, Outgoing outgoing, Now now) {
   if (!holds || !hold(session, outgoing, now)) deliver(session, std::move(outgoing), now);
 }
 
+void ArrivalBuffer::note_offered(Session& session, const HintNumber& number, Now now) {
+  if (!session.arrival) {
+    session.arrival = std::make_unique<Arrival>();
+    settle(session, now);
+  }
+  OutboxRanges& offered = session.arrival->offered;
+  if (offered.add(number)) world_.journal.change_head(session);
+  if (offered.trim(world_.config.dedup.outbox_ranges)) ++world_.metrics.session_dedup_overflow;
+}
+
 bool ArrivalBuffer::predates_subscriptions(Session& session, const mqtt::Message& message) const {
   if (!session.arrival || session.arrival->new_subscriptions.empty()) return false;
   bool predates = true;

@@ -45,6 +45,8 @@ class ArrivalBuffer {
   void take_early(Session& session, std::vector<Outgoing> early);
   void take_relayed(Session& session, Outgoing outgoing, Relayed how, Now now);
   void take_hint(Session& session, Outgoing outgoing, Now now);
+  /// The durable session has this hint, or does not need it. That is committed together with the message.
+  void note_offered(Session& session, const HintNumber& number, Now now);
   /// The message was routed before all subscriptions that match it, which may have newer ones by now.
   bool predates_subscriptions(Session& session, const mqtt::Message& message) const;
 

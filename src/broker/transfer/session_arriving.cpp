@@ -47,6 +47,7 @@ Session& SessionTransfer::install(IncomingSession& incoming, Origin origin, Now 
   life_.update_groups(session);
   remember_waiting(session);
   session.arrival->new_subscriptions = incoming.attributes.new_subscriptions;
+  session.arrival->offered = incoming.attributes.offered;
   if (incoming.attributes.move) session.arrival->created_after = incoming.attributes.move->created_after;
   session.installed_at = session.subscribed_at = world_.dispatcher.recent().end();
   // Nobody relays. Hints that other nodes have stored are delivered unless the session has them.

@@ -40,25 +40,41 @@ void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now
   arrivals_.drop_cutover(arrive(std::move(incoming), Origin::replica, newer, backlog, now));
 }
 
-void SessionTransfer::follow(const JournalHint& late, Now now) {
-  world_.dispatcher.watermarks().observe(*late.message);
-  const bool for_all = late.for_residents && late.node == world_.config.node_name;
-  world_.dispatcher.for_each_copy(late.message, [&](Session& session, Outgoing outgoing) {
+void SessionTransfer::follow(const JournalHint& hint, Now now, HintNumber number) {
+  world_.dispatcher.watermarks().observe(*hint.message);
+  const bool for_this_node = hint.node == world_.config.node_name;
+  world_.dispatcher.for_each_copy(hint.message, [&](Session& session, Outgoing outgoing) {
     // A record has one lane, wherever that is now.
     const bool resides =
-        (for_all && session.journal) || (late.for_residents && session.kind == SessionKind::lane);
-    const bool meant = resides || (session.arrival && session.arrival->former_owners.was_at(late.node));
-    if (!meant || outgoing.qos == mqtt::QoS::at_most_once) return;
-    if (const CutPtr created = session.creation_cut(); created && created->covers(*late.message)) return;
-    if (arrivals_.predates_subscriptions(session, *late.message)) return;
-    if (session.arrival && session.arrival->received.ids().contains(downgraded_id(*late.message))) return;
-    if (outgoing.combined == Combined::all) outgoing.combined = Combined::without_qos0;
-    if (session.moving == Moving::leaving) {
-      relay_and_keep(session, outgoing);
-    } else if (session.journal) {
-      arrivals_.take_hint(session, std::move(outgoing), now);
+        hint.for_residents && ((for_this_node && session.journal) || session.kind == SessionKind::lane);
+    const bool meant = resides || (session.arrival && session.arrival->former_owners.was_at(hint.node));
+    if (session.arrival && session.arrival->offered.contains(number)) {
+      world_.journal.wait_for_original_commit();
+    } else if (meant) {
+      take_hint(session, std::move(outgoing), now);
+    }
+    if (number.outbox == 0) return;
+    // The other sessions of the hint's own node have received it on the link, and must not take it after a move.
+    if ((meant || for_this_node) && session.journal && session.moving != Moving::leaving) {
+      arrivals_.note_offered(session, number, now);
+    } else if (session.arrival) {
+      session.arrival->offered.interrupt(number.outbox);
     }
   });
+}
+
+void SessionTransfer::take_hint(Session& session, Outgoing outgoing, Now now) {
+  const mqtt::Message& message = *outgoing.message;
+  if (outgoing.qos == mqtt::QoS::at_most_once) return;
+  if (const CutPtr created = session.creation_cut(); created && created->covers(message)) return;
+  if (arrivals_.predates_subscriptions(session, message)) return;
+  if (session.arrival && session.arrival->received.ids().contains(downgraded_id(message))) return;
+  if (outgoing.combined == Combined::all) outgoing.combined = Combined::without_qos0;
+  if (session.moving == Moving::leaving) {
+    relay_and_keep(session, outgoing);
+  } else if (session.journal) {
+    arrivals_.take_hint(session, std::move(outgoing), now);
+  }
 }
 
 Jobs::Step SessionTransfer::discard_restored(RowNumber first_row) {

@@ -139,6 +139,7 @@ void SessionMerger::merge_state(Session& session, Session& other, Now now) {
 void SessionMerger::merge_messages(Session& session, IncomingSession& incoming, bool complete, Now now) {
   Session& other = *incoming.session;
   Arrival& arrival = *session.arrival;
+  arrival.offered.intersect(incoming.attributes.offered);
   const bool durable = session.journal || !arrival.former_owners.empty();
   std::vector<Outgoing> waiting;
   for (InflightEntry* entry : other.inflight.in_order()) {

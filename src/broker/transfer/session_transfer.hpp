@@ -104,7 +104,7 @@ class SessionTransfer final : public Diversion {
   /// As import(), for a session from a replica.
   void promote_replica(ReplayedSession& replayed, bool newer, Now now, BacklogId backlog = 0);
   /// Delivers a hint for a node to the durable sessions that have left that node.
-  void follow(const JournalHint& late, Now now);
+  void follow(const JournalHint& hint, Now now, HintNumber number = {});
   /// A job that drops the sessions that were read from the disk, because their replica has been promoted
   /// elsewhere. It lacks the rows from `first_row` on.
   Jobs::Step discard_restored(RowNumber first_row);
@@ -165,6 +165,7 @@ class SessionTransfer final : public Diversion {
                          SubscribeToken token, std::vector<SubscribeFilter>& filters);
   void relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now);
   bool is_known(std::string_view client_id, const Outgoing& outgoing) const;
+  void take_hint(Session& session, Outgoing outgoing, Now now);
   void relay_and_keep(Session& forwarder, const Outgoing& outgoing);
   void keep(Session& forwarder, Outgoing outgoing);
   void keep_copy(Session& forwarder, Outgoing outgoing);

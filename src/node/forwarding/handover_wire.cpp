@@ -3,6 +3,7 @@
 #include <string>
 
 #include "base/bytes.hpp"
+#include "node/forwarding/hint_batch.hpp"
 
 namespace meshmq::node {
 
@@ -18,18 +19,7 @@ mqtt::MessagePtr encode_handover(std::span<const broker::JournalHint>& hints, Wa
 }
 
 std::vector<broker::JournalHint> decode_handover(const mqtt::Message& message) {
-  std::vector<broker::JournalHint> hints;
-  ByteReader all(message.payload());
-  const WallMillis clock_ahead = message.created_at() - all.time();
-  while (all.ok() && !all.at_end()) {
-    ByteReader r(all.bytes32());
-    if (r.u8() != broker::journal_row_version) break;
-    const std::string_view node = r.bytes16();
-    const bool for_residents = r.u8() != 0;
-    if (const auto hinted = mqtt::Message::decode(r.rest(), clock_ahead, message.origin()))
-      hints.push_back({0, std::string(node), *hinted, for_residents});
-  }
-  return hints;
+  return read_hint_batch(message).hints;
 }
 
 }  // namespace meshmq::node

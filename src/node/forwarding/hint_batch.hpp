@@ -4,13 +4,14 @@
 #include <string>
 #include <string_view>
 
+#include <vector>
 #include "base/bytes.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "node/contract/envelope.hpp"
 
 namespace meshmq::node {
 
-/// HintReplay::take() reads it.
+/// A handover has the same payload. Form: docs/wire/copies-v1.md.
 class HintBatch {
  public:
   /// No client can publish to it [MQTT-1.5.4-2].
@@ -22,6 +23,8 @@ class HintBatch {
   }
 
   void add(const broker::JournalHint& hint) { ByteWriter(payload_).bytes32(hint_value(hint)); }
+  /// After the last hint: they have consecutive numbers from `first` on.
+  void number(std::uint64_t outbox, std::uint64_t first);
   std::size_t bytes() const { return payload_.size(); }
   Envelope envelope() const {
     return {mqtt::Message::make(
@@ -32,5 +35,13 @@ class HintBatch {
   WallMillis made_at_;
   std::string payload_;
 };
+
+struct ReceivedHints {
+  std::vector<broker::JournalHint> hints;
+  std::uint64_t outbox = 0;  ///< 0: they have no numbers
+  std::uint64_t first = 0;
+};
+
+ReceivedHints read_hint_batch(const mqtt::Message& batch);
 
 }  // namespace meshmq::node

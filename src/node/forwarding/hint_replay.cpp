@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/hash.hpp"
 #include "broker/journal/session_journal.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
@@ -30,7 +31,7 @@ bool calls_for_new_offers(SessionPlacement before, const SessionPlacement& after
 }  // namespace
 
 void HintReplay::add(broker::JournalHint hint) {
-  Box& box = boxes_[hint.node];
+  Outbox& box = boxes_[hint.node];
   if (hint.row == 0) hint.row = worker_.broker.journal().write(broker::RowKind::hint, hint_value(hint));
   box.inherited = box.inherited || hint.for_residents;
   box.ids.insert(hint.message->id());
@@ -64,13 +65,13 @@ void HintReplay::copy_to(std::vector<broker::JournalHint>& hints) const {
 bool HintReplay::keep(const std::string& node, const mqtt::MessagePtr& message) {
   const SessionPlacement& known = *placement_;
   if (!known.any_durable || (known.complete && is_among(node, known.promoted))) return false;
-  const Box& box = boxes_[node];
+  const Outbox& box = boxes_[node];
   if (box.bytes >= worker_.config.forward_keep_bytes && !is_guaranteed(node)) return false;
   if (!box.ids.contains(message->id())) add({0, node, message});
   return true;
 }
 
-void HintReplay::erase_first(Box& box) {
+void HintReplay::erase_first(Outbox& box) {
   const broker::JournalHint& first = box.hints.front();
   worker_.broker.journal().erase(broker::RowKind::hint, first.row);
   if (is_among(first.node, placement_->cleaned)) park(first);
@@ -78,6 +79,10 @@ void HintReplay::erase_first(Box& box) {
   box.bytes -= first.message->footprint();
   box.offered -= box.offered == 0 ? 0 : 1;
   box.hints.pop_front();
+  ++box.first_number;
+  if (!box.hints.empty()) return;
+  box.inherited = false;
+  box.ids.rehash(0);
 }
 
 /// The node's link has ended with its membership, so only a replay can still reach its sessions.
@@ -122,7 +127,7 @@ bool HintReplay::all_have_committed() const {
 
 /// When nodes pause one after another, sessions resume while a former owner is still missing. They order only
 /// the hints that they have by then.
-bool HintReplay::is_being_collected(const std::string& node, const Box& box) const {
+bool HintReplay::is_being_collected(const std::string& node, const Outbox& box) const {
   if (!worker_.config.pauses_minority()) return false;
   const SessionPlacement& known = *placement_;
   const bool is_resuming = node == worker_.config.name || links_.reaches(node);
@@ -141,12 +146,15 @@ void HintReplay::advance(const std::function<bool(const std::string&)>& has_all,
     if (!sessions_run && !is_being_collected(node, box)) continue;
     while (box.offered < box.hints.size()) offer(box, now);
   }
-  std::erase_if(boxes_, [](const auto& item) { return item.second.hints.empty(); });
 }
 
-void HintReplay::offer(Box& box, Now now) {
+void HintReplay::offer(Outbox& box, Now now) {
   HintBatch batch(now.wall);
+  const std::uint64_t first = box.first_number + box.offered;
   while (box.offered < box.hints.size() && batch.bytes() < offer_bytes) batch.add(box.hints[box.offered++]);
+  const std::uint64_t sender =
+      hash_mix(hash_mix(hash_bytes(worker_.config.name), incarnation_), worker_.self.value);
+  batch.number(hash_mix(sender, hash_bytes(box.hints.front().node)), first);
   const Envelope envelope = batch.envelope();
   for (const Slot slot : placement_->replay_targets) {
     last_offers_[slot] = UINT64_MAX;
@@ -157,16 +165,22 @@ void HintReplay::offer(Box& box, Now now) {
   if (deliver_here_(envelope)) ++uncommitted_here_;
 }
 
+std::uint64_t HintReplay::run_of(const ReceivedHints& received) {
+  // Those of ended processes pile up. A run that is forgotten only costs its sessions one more range.
+  constexpr std::size_t runs_max = 4096;
+  if (runs_.size() == runs_max) runs_.clear();
+  Run& run = runs_[received.outbox];
+  if (run.id == 0 || run.next_number != received.first) run.id = ++last_run_;
+  run.next_number = received.first + received.hints.size();
+  return run.id;
+}
+
 void HintReplay::take(const mqtt::Message& wrapped, Now now) {
-  ByteReader all(wrapped.payload());
-  const WallMillis clock_ahead = wrapped.created_at() - all.time();
-  while (all.ok() && !all.at_end()) {
-    ByteReader r(all.bytes32());
-    if (r.u8() != broker::journal_row_version) return;
-    const std::string_view node = r.bytes16();
-    const bool for_residents = r.u8() != 0;
-    if (const auto message = mqtt::Message::decode(r.rest(), clock_ahead, wrapped.origin()))
-      worker_.broker.transfer().follow({0, std::string(node), *message, for_residents}, now);
+  const ReceivedHints received = read_hint_batch(wrapped);
+  broker::HintNumber place{received.outbox, received.first, run_of(received)};
+  for (const broker::JournalHint& hint : received.hints) {
+    worker_.broker.transfer().follow(hint, now, place);
+    ++place.number;
   }
 }
 

@@ -24,9 +24,9 @@ namespace meshmq::node {
 class HintReplay {
  public:
   /// `deliver_here` gives an envelope to this node's workers; true: committed_here() follows.
-  HintReplay(const WorkerContext& worker, ForwardLinks& links,
+  HintReplay(const WorkerContext& worker, std::uint64_t incarnation, ForwardLinks& links,
              std::function<bool(const Envelope&)> deliver_here)
-      : worker_(worker), links_(links), deliver_here_(std::move(deliver_here)) {}
+      : worker_(worker), incarnation_(incarnation), links_(links), deliver_here_(std::move(deliver_here)) {}
 
   /// Writes the hint to the journal if it has no row yet.
   void add(broker::JournalHint hint);
@@ -67,7 +67,10 @@ class HintReplay {
   void take(const mqtt::Message& wrapped, Now now);
 
  private:
-  struct Box {
+  /// The hints for one node. They are numbered, so that a session can skip a replay of any length: see
+  /// broker::OutboxRanges. The numbers last as long as this process.
+  struct Outbox {
+    std::uint64_t first_number = 1;
     std::deque<broker::JournalHint> hints;
     std::unordered_set<std::uint64_t> ids;
     std::size_t bytes = 0;
@@ -75,25 +78,35 @@ class HintReplay {
     bool inherited = false;   ///< no link has these hints, so only a replay brings them to their node
   };
 
+  /// See broker::HintNumber.
+  struct Run {
+    std::uint64_t id = 0;
+    std::uint64_t next_number = 0;
+  };
+
+  std::uint64_t run_of(const ReceivedHints& received);
   void update_located();
-  bool is_being_collected(const std::string& node, const Box& box) const;
-  void erase_first(Box& box);
+  bool is_being_collected(const std::string& node, const Outbox& box) const;
+  void erase_first(Outbox& box);
   void park(broker::JournalHint hint);
-  void offer(Box& box, Now now);
+  void offer(Outbox& box, Now now);
   bool all_have_committed() const;
 
   const WorkerContext worker_;
+  const std::uint64_t incarnation_;
   ForwardLinks& links_;
   std::function<bool(const Envelope&)> deliver_here_;
   std::shared_ptr<const SessionPlacement> placement_ =
       std::make_shared<const SessionPlacement>(SessionPlacement{.complete = false});
   /// Nodes that have failed over, and whose sessions' new routes are known here.
   std::vector<std::string> located_;
-  std::map<std::string, Box> boxes_;
+  std::map<std::string, Outbox> boxes_;
   /// For the sessions that are still on an autocleaned node, until it returns or is removed.
   std::map<std::string, std::vector<broker::JournalHint>> parked_;
   std::map<Slot, std::uint64_t> last_offers_;  ///< sequence numbers on the links
   std::size_t uncommitted_here_ = 0;
+  std::map<std::uint64_t, Run> runs_;  ///< by the outbox that sends
+  std::uint64_t last_run_ = 0;
   UnflushedPeers unflushed_;
   bool placed_ = false;
 };

@@ -52,6 +52,7 @@ void JournalStore::distrust(broker::ReplayedSession& replayed) const {
   arrival.former_owners.promote_from(config_.name);
   arrival.received.ids().clear();
   replayed.dedup_ids.clear();
+  replayed.attributes.offered = {};
   replayed.attributes.packet_ids_uncertain = true;
   replayed.head_changed = true;
   remember_waiting(*replayed.session);
