@@ -42,6 +42,8 @@ inline constexpr std::uint64_t feature_backlog = 32;
 inline constexpr std::uint64_t feature_free_space = 1U << 14;
 /// Duplicates are recognized by the id of the message alone, whatever its Subscription Identifiers.
 inline constexpr std::uint64_t feature_message_ids = feature_free_space;
+/// A primary keeps its replica on a stopping node if no other node can take it.
+inline constexpr std::uint64_t feature_last_replica = feature_free_space;
 /// Replicas catch up from their position, and a node that promotes one answers requests for its sessions.
 inline constexpr std::uint64_t feature_resume = 65536;
 /// Nodes exchange their profiles: settings that should agree, and the seed of client keys.

@@ -168,8 +168,19 @@ bool SessionReplication::wind_up() {
   const std::vector<std::string> lasting = context_.cluster.lasting();
   return promotion_.busy() || std::ranges::any_of(held_.all(), [&](const auto& item) {
            return item.second.state == ReplicaInfo::State::streaming &&
-                  std::ranges::count(lasting, item.second.primary) != 0;
+                  std::ranges::count(lasting, item.second.primary) != 0 &&
+                  (!item.second.exact || is_building_replica(item.second.primary));
          });
+}
+
+/// Or is about to, because a node that keeps running has room for one.
+bool SessionReplication::is_building_replica(const std::string& primary) const {
+  const replica_wire::Report* report = replica_reports_.report_of(primary);
+  if (report == nullptr || report->syncing ||
+      !context_.cluster.has_feature(primary, cluster::wire::feature_last_replica))
+    return true;
+  return std::ranges::any_of(context_.cluster.lasting(),
+                             [&](const std::string& node) { return node != primary && has_room(node); });
 }
 
 bool SessionReplication::promote_held_replicas() {
@@ -404,6 +415,27 @@ std::vector<std::string> SessionReplication::candidates() const {
   });
   std::rotate(nodes.begin(), std::upper_bound(nodes.begin(), nodes.end(), context_.config.name), nodes.end());
   prefer_other_racks(nodes, context_.cluster);
+  return nodes.empty() ? stopping_candidates() : nodes;
+}
+
+/// The last replica stays on a node that stops, whose disk then has the sessions that it has handed over.
+std::vector<std::string> SessionReplication::stopping_candidates() const {
+  const cluster::Cluster& cluster = context_.cluster;
+  const std::vector<std::string> lasting = cluster.lasting();
+  const std::vector<std::string> chosen = streams_.chosen();
+  std::vector<std::string> nodes;
+  for (const std::string& node : cluster.membership().others()) {
+    if (!cluster.running(node) || std::ranges::count(lasting, node) != 0 ||
+        !cluster.has_feature(node, cluster::wire::feature_last_replica))
+      continue;
+    if (std::ranges::count(chosen, node) != 0) {
+      nodes.insert(streams_.complete_replica(node) != 0 ? nodes.begin() : nodes.end(), node);
+    } else if (has_room(node)) {
+      nodes.push_back(node);
+    }
+  }
+  std::stable_partition(nodes.begin(), nodes.end(),
+                        [&](const std::string& node) { return std::ranges::count(chosen, node) != 0; });
   return nodes;
 }
 

@@ -119,6 +119,8 @@ class SessionReplication final : public ControlPart {
   void hold_for_restored(bool on);
   void assign_wills();
   std::vector<std::string> candidates() const;
+  std::vector<std::string> stopping_candidates() const;
+  bool is_building_replica(const std::string& primary) const;
   void end_holding_back(Now now);
   void judge(ReplicaId id, StoredReplica& replica, Now now);
   void report();
