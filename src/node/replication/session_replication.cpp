@@ -154,8 +154,12 @@ void SessionReplication::assign_wills() {
 }
 
 void SessionReplication::clients_are_gone() {
-  if (streams_.replica_nodes().empty()) return;
-  context_.journal.await_workers([this](Now) { streams_.allow_closing(); });
+  if (streams_.chosen().empty()) return;
+  awaits_disconnections_ = true;
+  context_.journal.await_workers([this](Now) {
+    awaits_disconnections_ = false;
+    streams_.allow_closing();
+  });
 }
 
 bool SessionReplication::wind_up() {

@@ -44,6 +44,8 @@ class SessionReplication final : public ControlPart {
   bool wind_up();
   /// A shutdown has disconnected all clients.
   void clients_are_gone();
+  /// The replicas lack those disconnections, so a shutdown would have to begin a new term.
+  bool awaits_disconnections() const { return awaits_disconnections_; }
   /// Before this node leaves the cluster; to be polled. True while it holds a replica of a failed node.
   bool promote_held_replicas();
   /// The node has lost the majority, and must ask again whether its sessions have failed over.
@@ -164,6 +166,7 @@ class SessionReplication final : public ControlPart {
   bool interrupted_ = false;  ///< a pause has interrupted a promotion, whose sessions no replica may have
   bool wills_assigned_ = false;
   bool ending_ = false;
+  bool awaits_disconnections_ = false;
   bool has_room_ = true;
   bool review_due_ = true;
   TimePoint reviewed_at_{};

@@ -42,6 +42,12 @@ bool CleanStop::links_are_down() const {
                       [this](const std::string& node) { return cluster_.running(node); });
 }
 
+bool CleanStop::may_close_links(Now now) const {
+  if (is_needed() && now.mono < since_ + config_.handover_wait) return false;
+  // Even without a handover: only a replica of the last term owns the delayed wills when it is promoted.
+  return !awaits_replicas() || since_ + disk_wait <= now.mono;
+}
+
 bool CleanStop::ask_for_sessions(Now now) {
   if (saving_worker_ == config_.workers) return true;
   if (since_ + (asked_ ? worker_wait : disk_timeout()) <= now.mono) return true;
@@ -90,7 +96,7 @@ void CleanStop::advance(Now now) {
   if (stage_ == Stage::hints &&
       (hand_over_hints() || since_ + config_.handover_wait + hints_wait <= now.mono))
     stage_ = Stage::copies;
-  if (stage_ == Stage::copies && (!is_needed() || since_ + config_.handover_wait <= now.mono)) {
+  if (stage_ == Stage::copies && may_close_links(now)) {
     enter(Stage::links, now);
     cluster_.shut_down();
   }

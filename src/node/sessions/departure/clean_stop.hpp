@@ -55,6 +55,8 @@ class CleanStop final : public ControlPart {
   /// Whether other nodes still depend on the replicas held here.
   std::function<bool()> is_needed = [] { return false; };
   std::function<void()> on_clients_gone = [] {};
+  /// See SessionReplication::awaits_disconnections().
+  std::function<bool()> awaits_replicas = [] { return false; };
 
   void begin(Now now);
   bool begun() const { return stage_ != Stage::none; }
@@ -70,6 +72,7 @@ class CleanStop final : public ControlPart {
   void advance(Now now);
   void enter(Stage stage, Now now);
   bool links_are_down() const;
+  bool may_close_links(Now now) const;
   /// True: all sessions have been handed to the disk, or the disk is unusable.
   bool ask_for_sessions(Now now);
   bool disk_is_done(Now now) const;
