@@ -110,6 +110,17 @@ bool Cluster::end_of_turn(Now now) {
   return again || quorum_->has_work();
 }
 
+void Cluster::force_leave(OperationId operation, const std::string& node, Now now) {
+  const auto decided = [this, operation, node](bool allowed, Now at) {
+    if (allowed) return joining_.force_leave(operation, node, at);
+    world_.ports.operation_done(
+        operation, fail(Errc::refused,
+                        "this node is paused (cluster.partition_handling), and the majority may still be "
+                        "serving. Run the command there, or use `cluster recover` if the majority is lost"));
+  };
+  quorum_->confirm_removal(node, decided, now);
+}
+
 void Cluster::shut_down() {
   world_.shutting_down = true;
   if (!world_.membership.alone() && quorum_->may_resign()) {

@@ -62,9 +62,7 @@ class Cluster {
     joining_.join(operation, node, Joining::Proof::demanded, now);
   }
   void leave(OperationId operation, Now now) { joining_.leave(operation, now); }
-  void force_leave(OperationId operation, const std::string& node, Now now) {
-    joining_.force_leave(operation, node, now);
-  }
+  void force_leave(OperationId operation, const std::string& node, Now now);
   /// Merges the nodes that cluster.autoheal = off keeps separate, and returns their names.
   std::vector<std::string> heal(Now now);
   /// Ends in ClusterPorts::verified().

@@ -237,12 +237,14 @@ struct Encoder {
     w.u8(f.active ? 1 : 0);
     w.u8(f.wants_vote ? 1 : 0);
     write(w, f.unlinked);
+    if (f.on_probation) w.u8(1);
   }
   void operator()(const LeaseReply& f) const {
     w.u64(f.round);
     w.u8(f.granted ? 1 : 0);
     w.u8(f.active ? 1 : 0);
     write(w, f.denied);
+    w.u8(f.dispensable ? 1 : 0);
   }
 };
 
@@ -268,9 +270,12 @@ void read(ByteReader& r, Resync& f) {
 
 void read(ByteReader& r, LeaseRequest& f) {
   f = {r.u64(), Duration(r.u32()), r.u8() != 0, r.u8() != 0, read_names(r)};
+  f.on_probation = !r.at_end() && r.u8() != 0;
 }
 void read(ByteReader& r, LeaseReply& f) {
   f = {r.u64(), r.u8() != 0, r.u8() != 0, read_names(r)};
+  if (r.at_end()) return;
+  f.dispensable = r.u8() != 0;
 }
 
 void read(ByteReader& r, Sight& f) {

@@ -237,6 +237,7 @@ struct LeaseRequest {
   bool active = false;
   bool wants_vote = false;              ///< the sender is recorded as stopped
   std::vector<std::string> unlinked{};  ///< the members to which it has no link
+  bool on_probation = false;            ///< it wants no lease yet
 
   bool lacks(const std::string& node) const { return std::ranges::count(unlinked, node) != 0; }
 };
@@ -245,6 +246,7 @@ struct LeaseReply {
   bool granted = false;
   bool active = false;                ///< the voter itself
   std::vector<std::string> denied{};  ///< the unlinked members that get no vote while this one holds
+  bool dispensable = false;           ///< a majority serves all sessions without the requester
 };
 
 using Frame = OneOf<Hello, View, Left, JoinRequest, JoinAccept, JoinRefuse, SyncRequest, Append, SnapshotPart,

@@ -112,6 +112,7 @@ bool Links::establish(const std::string& node, Peer& p, Now now) {
   world_.stopped_dialing = false;
   p.pause = Duration(0);
   p.away_since.reset();
+  p.replaced = false;
   p.trouble.reset();
   p.sees.clear();
   if (world_.membership.set_features(node, p.features)) world_.save();

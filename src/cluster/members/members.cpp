@@ -148,12 +148,16 @@ void Members::clean(const std::function<bool(const std::string&)>& allowed, Now 
   bool any = false;
   for (const std::string& node : w.membership.others()) {
     const Peer& p = w.peer(node);
-    const bool due = p.away_since && *p.away_since + w.settings.autoclean <= now.mono;
+    // A lost machine that kept its vote beside its replacement would make the next failure cost the majority.
+    const Duration wait =
+        p.replaced ? std::min(w.settings.autoclean, 2 * w.settings.net_ticktime) : w.settings.autoclean;
+    const bool due = p.away_since && *p.away_since + wait <= now.mono;
     if (!due || seen_by_any_peer(node) || !allowed(node)) continue;
     w.log.warning(
-        "Removed node {} after it was unreachable for {} s (cluster.autoclean). It rejoins automatically "
+        "Removed node {} after it was unreachable for {} s{} (cluster.autoclean). It rejoins automatically "
         "when it returns",
-        node, std::chrono::duration_cast<std::chrono::seconds>(w.settings.autoclean).count());
+        node, std::chrono::duration_cast<std::chrono::seconds>(wait).count(),
+        p.replaced ? " and a new node joined" : "");
     w.membership.clean(node, w.stamp(now));
     any = true;
   }

@@ -9,6 +9,15 @@
 
 namespace meshmq::cluster {
 
+namespace {
+
+constexpr int probation_units_min = 8;
+constexpr int probation_units_max = 32;
+/// A pause after this long a service counts as the first.
+constexpr int stable_units = 60;
+
+}  // namespace
+
 std::set<std::string> voters_of(const MemberRecords& records) {
   std::set<std::string> voters;
   const MemberRecords::value_type* last = nullptr;
@@ -113,8 +122,9 @@ void Quorum::send_round(Now now) {
   next_round_ = now.mono + unit_ / 2;
   std::erase_if(sent_at_, [&](const auto& item) { return item.second + lease_time() <= now.mono; });
   sent_at_[++round_] = now.mono;
-  const wire::LeaseRequest request{round_, hold_time(), active_, world_.membership.was_stopped(self_),
-                                   unreachable()};
+  const wire::LeaseRequest request{round_,        hold_time(),
+                                   active_,       world_.membership.was_stopped(self_),
+                                   unreachable(), is_on_probation(now)};
   take(self_, vote(self_, request, now));
   for (const std::string& node : world_.membership.others()) {
     if (talks_to(node)) send(node, request);
@@ -128,7 +138,11 @@ void Quorum::send_round(Now now) {
 }
 
 wire::LeaseReply Quorum::vote(const std::string& node, const wire::LeaseRequest& request, Now now) {
-  wire::LeaseReply reply = voter_.vote(node, request, now.mono);
+  // Without a vote outstanding, the next failure of a node on probation delays nobody.
+  wire::LeaseReply reply =
+      request.on_probation ? wire::LeaseReply{request.round} : voter_.vote(node, request, now.mono);
+  reply.dispensable =
+      !request.active && active_ && is_connected() && !(holds_sessions && holds_sessions(node));
   // A voter that has not linked with this process may still rely on the promises of the previous one.
   if (now.mono < abstains_until_) {
     if (count_voters(std::bind_front(&Quorum::is_linked, this)) == voters_.size()) abstains_until_ = {};
@@ -185,8 +199,29 @@ void Quorum::check_lease(Now now) {
   active_ = settled_ = false;
   lease_end_ = {};
   ++pauses_;
+  const bool is_flapping = pauses_ > 1 && now.mono < active_since_ + stable_units * unit_;
+  probation_ = is_flapping
+                   ? std::clamp(2 * probation_, probation_units_min * unit_, probation_units_max * unit_)
+                   : Duration(0);
+  linked_since_ = now.mono;
   (void)begin_round();
   for (const std::string& node : world_.membership.others()) drop(node, now);
+}
+
+bool Quorum::is_connected() const {
+  return is_majority(count_voters(std::bind_front(&World::running, &world_)));
+}
+
+/// Each failure of an active node stalls the others until it is fenced. One that keeps failing therefore stays
+/// paused until its links have lasted, unless no node can do without it.
+bool Quorum::is_on_probation(Now now) const {
+  if (active_ || linked_since_ + probation_ <= now.mono) return false;
+  bool answered = false;
+  for (const auto& [node, exchange] : exchanges_) {
+    if (exchange.reply.dispensable) return true;
+    answered = answered || (node != self_ && exchange.reply.round != 0);
+  }
+  return !answered;
 }
 
 void Quorum::extend_lease(Now now) {
@@ -219,10 +254,13 @@ bool Quorum::is_fenced(const std::string& node, TimePoint now) const {
 }
 
 void Quorum::review(Now now) {
+  decide_removals(now);
   note_records();
   readmit(now);
   extend_lease(now);
-  if (!active_ && now.mono < lease_end_) {
+  if (!reaches_majority()) linked_since_ = now.mono;
+  if (!active_ && now.mono < lease_end_ && !is_on_probation(now)) {
+    active_since_ = now.mono;
     active_ = true;
     active_round_ = begin_round() - 1;
     connected_at_ = now.mono;
@@ -230,7 +268,7 @@ void Quorum::review(Now now) {
   for (auto& [node, p] : world_.peers) {
     if (!p.is_up() && talks_to(node)) links_.establish(node, p, now);
   }
-  const bool connected = is_majority(count_voters(std::bind_front(&World::running, &world_)));
+  const bool connected = is_connected();
   if (connected) connected_at_ = now.mono;
   settled_ = connected && now.mono < lease_end_ && std::ranges::all_of(voters_, [&](const std::string& node) {
                return world_.running(node) || is_fenced(node, now.mono);
@@ -260,8 +298,14 @@ void Quorum::advance(Now now) {
 
 void Quorum::note_records() {
   if (records_ == world_.membership.records()) return;
-  records_ = world_.membership.records();
+  const MemberRecords before = std::exchange(records_, world_.membership.records());
   voters_ = voters_of(records_);
+  const bool has_joined = !before.empty() && std::ranges::any_of(records_, [&](const auto& item) {
+    return item.second.is_member() && !before.contains(item.first);
+  });
+  for (const std::string& node : voters_) {
+    if (has_joined && !is_linked(node)) world_.peer(node).replaced = true;
+  }
   records_round_ = begin_round();
   for (auto& [node, exchange] : exchanges_) exchange.has_view = false;
 }
@@ -308,7 +352,24 @@ bool Quorum::may_resign() const {
   const std::size_t staying = count_voters([this](const std::string& node) {
     return node != self_ && world_.running(node) && !world_.find(node)->ends_soon;
   });
-  return 2 * staying > voters_.size() - 1;
+  // The other voters that are stopping come to the same conclusion.
+  const std::size_t absent = voters_.size() - count_voters(std::bind_front(&World::running, &world_));
+  return staying > absent;
+}
+
+void Quorum::confirm_removal(const std::string& node, std::function<void(bool, Now)> done, Now now) {
+  if (!enabled() || !voters_.contains(node) || node == self_) return done(true, now);
+  if (!active_) return done(false, now);
+  removals_.emplace_back(begin_round(), std::move(done));
+}
+
+/// A lease outlasts the start of a partition, so only a new round shows that this side is the majority.
+void Quorum::decide_removals(Now now) {
+  while (!removals_.empty() && (!active_ || is_confirmed(removals_.front().first))) {
+    const auto done = std::move(removals_.front().second);
+    removals_.pop_front();
+    done(active_, now);
+  }
 }
 
 bool Quorum::may_clean(const std::string& node) const {
@@ -340,6 +401,9 @@ bool Quorum::reaches_majority() const {
 std::string Quorum::explain() const {
   std::vector<std::string> absent = unreachable();
   std::erase_if(absent, [this](const std::string& node) { return !voters_.contains(node); });
+  if (absent.empty() && probation_ != Duration(0))
+    return fmt::format("it has lost the majority repeatedly, and resumes when its links have lasted {} s",
+                       probation_.count() / 1000);
   if (absent.empty()) return "it is waiting for the votes of the other members";
   return fmt::format("it reaches {} of {} voting members, and has no link to {}",
                      voters_.size() - absent.size(), voters_.size(), fmt::join(absent, ", "));

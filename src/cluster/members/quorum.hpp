@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include <deque>
 #include "cluster/members/links.hpp"
 #include "cluster/members/members.hpp"
 #include "cluster/members/voter.hpp"
@@ -66,8 +67,10 @@ class Quorum final : public LinkObserver {
   /// Sends a round if one is due. The owner of the Cluster calls it in every iteration.
   void advance(Now now);
   bool has_work() const { return round_due_ && !world_.shutting_down; }
-  /// The voters that keep running have a majority without this node.
+  /// The voters that keep running have a majority without those that are stopping.
   bool may_resign() const;
+  /// Calls `done` with whether this node may remove that one. A minority must not make itself a majority.
+  void confirm_removal(const std::string& node, std::function<void(bool, Now)> done, Now now);
   bool may_clean(const std::string& node) const;
 
   bool may_establish(const std::string& node, const Peer& peer) override;
@@ -93,6 +96,9 @@ class Quorum final : public LinkObserver {
   const Exchange& exchange_with(const std::string& node) const;
   bool talks_to(const std::string& node) const;
   bool is_linked(const std::string& node) const;
+  /// The links to a majority are established.
+  bool is_connected() const;
+  bool is_on_probation(Now now) const;
   bool is_fenced(const std::string& node, TimePoint now) const;
   std::size_t count_voters(const std::function<bool(const std::string&)>& which) const;
   bool is_majority(std::size_t count) const { return 2 * count > voters_.size(); }
@@ -107,6 +113,7 @@ class Quorum final : public LinkObserver {
   void review(Now now);
   bool may_change_voters() const;
   void readmit(Now now);
+  void decide_removals(Now now);
 
   World& world_;
   Links& links_;
@@ -126,6 +133,10 @@ class Quorum final : public LinkObserver {
   TimePoint lease_end_ = TimePoint::max();
   TimePoint abstains_until_{};
   TimePoint connected_at_{};  ///< the last time that a majority was established
+  TimePoint active_since_{};
+  TimePoint linked_since_{};  ///< to a majority
+  Duration probation_{0};
+  std::deque<std::pair<Round, std::function<void(bool, Now)>>> removals_;
   std::uint64_t pauses_ = 0;
   bool round_due_ = false;
   bool active_ = true;

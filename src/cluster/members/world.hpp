@@ -56,6 +56,7 @@ struct Peer {
   bool hanging_up = false;
   bool said_goodbye = false;  ///< it announced a graceful shutdown
   bool ends_soon = false;     ///< it is about to stop, and accepts no sessions
+  bool replaced = false;      ///< it is a voter, and a new node has joined in its absence
   // --- see Contact
   std::optional<Trouble> trouble{};          ///< of dialing it, until it is established
   std::optional<Trouble> forward_trouble{};  ///< of forwarding links, until one is open
