@@ -405,6 +405,8 @@ void SessionJournal::tick(Now now) {
   arrived_.expire(written_, now.mono);
   // A pause of the process does not count against the disk.
   if (now.mono - std::exchange(ticked_at_, now.mono) > disk_timeout / 2) under_way_since_ = now.mono;
+  if (held_until_ == UINT64_MAX) under_way_since_ = now.mono;
+  if (held_until_ == next_.number && written_ + 1 == next_.number) held_until_ = 0;
   stuck_ = written_ + 1 < next_.number && now.mono - under_way_since_ >= disk_timeout;
   for (; !given_back_.empty() && given_back_.front().arrived <= now.mono; given_back_.pop_front()) {
     if (Session* session = find(given_back_.front().session))

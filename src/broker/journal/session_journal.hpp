@@ -48,6 +48,12 @@ class SessionJournal {
   void begin(RowNumber first, std::uint16_t step);
   bool begun() const { return step_ != 0; }
   bool stuck() const { return stuck_; }
+  /// The node delays commits on purpose, for a bounded time. That does not count against the disk.
+  void set_held(bool held) {
+    // The batch in progress and the next one are late because of it.
+    if (held || held_until_ == UINT64_MAX) held_until_ = held ? UINT64_MAX : next_.number;
+  }
+  bool is_held() const { return written_ < held_until_ && !stuck_; }
   std::size_t unbatched_rows() const { return next_.rows.size(); }
   std::size_t size() const { return sessions_.size(); }
 
@@ -290,6 +296,7 @@ class SessionJournal {
   TimePoint under_way_since_{};
   TimePoint ticked_at_{};
   bool stuck_ = false;
+  BatchNumber held_until_ = 0;
   std::deque<std::pair<BatchNumber, Waiter>> waiters_;
   std::vector<Waiter> due_;
 };

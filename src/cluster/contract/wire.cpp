@@ -245,6 +245,7 @@ struct Encoder {
     w.u8(f.active ? 1 : 0);
     write(w, f.denied);
     w.u8(f.dispensable ? 1 : 0);
+    write(w, f.hears);
   }
 };
 
@@ -276,6 +277,7 @@ void read(ByteReader& r, LeaseReply& f) {
   f = {r.u64(), r.u8() != 0, r.u8() != 0, read_names(r)};
   if (r.at_end()) return;
   f.dispensable = r.u8() != 0;
+  f.hears = read_names(r);
 }
 
 void read(ByteReader& r, Sight& f) {

@@ -247,6 +247,7 @@ struct LeaseReply {
   bool active = false;                ///< the voter itself
   std::vector<std::string> denied{};  ///< the unlinked members that get no vote while this one holds
   bool dispensable = false;           ///< a majority serves all sessions without the requester
+  std::vector<std::string> hears{};   ///< the active nodes whose requests keep arriving
 };
 
 using Frame = OneOf<Hello, View, Left, JoinRequest, JoinAccept, JoinRefuse, SyncRequest, Append, SnapshotPart,

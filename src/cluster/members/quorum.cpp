@@ -149,6 +149,7 @@ wire::LeaseReply Quorum::vote(const std::string& node, const wire::LeaseRequest&
     reply.granted = reply.granted && abstains_until_ == TimePoint{};
   }
   reply.active = active_;
+  if (node != self_) reply.hears = voter_.heard(now.mono);
   return reply;
 }
 
@@ -181,6 +182,13 @@ void Quorum::take(const std::string& node, const wire::LeaseReply& reply) {
 
 std::size_t Quorum::count_voters(const std::function<bool(const std::string&)>& which) const {
   return static_cast<std::size_t>(std::ranges::count_if(voters_, which));
+}
+
+bool Quorum::is_behind_broken_link(const std::string& node, Round round) const {
+  if (has_answered(node, round) || world_.peer(node).said_goodbye) return false;
+  return std::ranges::any_of(exchanges_, [&](const auto& item) {
+    return item.second.reply.round >= round && std::ranges::count(item.second.reply.hears, node) != 0;
+  });
 }
 
 bool Quorum::is_confirmed(Round round) const {

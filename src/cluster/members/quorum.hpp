@@ -45,6 +45,11 @@ class Quorum final : public LinkObserver {
   Round begin_round();
   /// A majority has answered that round on established links.
   bool is_confirmed(Round round) const;
+  bool has_answered(const std::string& node, Round round) const {
+    return exchange_with(node).reply.round >= round;
+  }
+  /// The node has not answered that round, but a third one hears it. Either it or this node is about to pause.
+  bool is_behind_broken_link(const std::string& node, Round round) const;
 
   // --- for operators
   bool reaches_majority() const;

@@ -24,6 +24,14 @@ wire::LeaseReply Voter::vote(const std::string& node, const wire::LeaseRequest& 
   return {.round = request.round, .granted = true, .denied = candidate.denied};
 }
 
+std::vector<std::string> Voter::heard(TimePoint now) const {
+  std::vector<std::string> nodes;
+  for (const auto& [node, candidate] : candidates_) {
+    if (now < candidate.competes_until && candidate.request.active) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 bool Voter::is_denied(const std::string& node, TimePoint now) const {
   return std::ranges::any_of(candidates_, [&](const auto& item) {
     return now < item.second.granted_until && std::ranges::count(item.second.denied, node) != 0;

@@ -20,6 +20,8 @@ class Voter {
   wire::LeaseReply vote(const std::string& node, const wire::LeaseRequest& request, TimePoint now);
   /// The node no longer competes with others. What it has been promised still holds.
   void withdraw(const std::string& node, TimePoint now) { of(node, now).competes_until = {}; }
+  /// The active nodes that have asked for a vote just now.
+  std::vector<std::string> heard(TimePoint now) const;
 
  private:
   struct Candidate {

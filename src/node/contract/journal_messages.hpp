@@ -192,6 +192,7 @@ struct SessionPlacement {
   std::vector<std::string> partly_promoted{};  ///< nodes of which a wave of sessions waits for its hints
   /// As `complete`, but nodes may have stopped gracefully: no session runs on two nodes.
   bool unambiguous = false;
+  bool holds_commits = false;  ///< see ReplicationStreams::holds_commits()
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };

@@ -20,6 +20,7 @@ bool is_among(const std::string& node, const std::vector<std::string>& nodes) {
 /// Offering all hints again is expensive, and not every change needs it.
 bool calls_for_new_offers(SessionPlacement before, const SessionPlacement& after) {
   before.replica_nodes = after.replica_nodes;
+  before.holds_commits = after.holds_commits;
   // A promotion slows its node down, whose links then seem to break and heal. Its end repeats the offers.
   if (after.promoting) {
     before.stale_routes = after.stale_routes;

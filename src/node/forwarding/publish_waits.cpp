@@ -60,6 +60,10 @@ void PublishWaits::time_out(Pending::iterator it, Now now) {
   const Token token = it->first;
   PendingPublish& pending = it->second;
   const bool journal_is_late = pending.commits != 0;
+  if (journal_is_late && worker_.broker.journal().is_held()) {
+    deadlines_.emplace_back(now.mono + worker_.config.forward_ack_wait, token);
+    return;
+  }
   // If the journal is late too, its rule applies: an MQTT 3 publisher gets no answer.
   if (std::exchange(pending.retained, 0) != 0 && !journal_is_late &&
       pending.refusal == broker::PublishRefusal::none)

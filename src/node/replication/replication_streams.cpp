@@ -47,17 +47,34 @@ void ReplicationStreams::pause() {
   // What is written during the pause is in no batch, so no replica can catch up.
   suspended_.clear();
   first_term_change_ = 0;
-  settled_ = false;
+  settled_ = holds_commits_ = false;
+}
+
+/// A new term would leave the majority without a current replica if this end of a broken link pauses.
+bool ReplicationStreams::must_keep_term() const {
+  const cluster::Quorum& quorum = context_.cluster.quorum();
+  const auto gets_next_term = [&](const auto& item) {
+    return item.second.stage == Stage::complete && item.second.unanswered.empty() &&
+           quorum.has_answered(item.first, gate_.round());
+  };
+  const auto may_prevail = [&](const std::string& node) {
+    return quorum.is_behind_broken_link(node, gate_.round());
+  };
+  return std::ranges::none_of(streams_, gets_next_term) && std::ranges::any_of(released_, may_prevail);
 }
 
 void ReplicationStreams::confirm_term(Now now) {
-  if (gate_.may_begin()) begin_term(now);
+  const bool keeps_term = gate_.may_begin() && must_keep_term();
+  if (gate_.may_begin() && !keeps_term) begin_term(now);
   gate_.advance(written_.term == next_.term && !context_.changed);
   if (gate_.is_open()) confirmed_ = written_;
+  const bool holds = keeps_term || (holds_commits_ && !gate_.is_open());
+  if (std::exchange(holds_commits_, holds) != holds) context_.changed = true;
 }
 
 void ReplicationStreams::begin_term(Now now) {
   gate_.begin();
+  released_.clear();
   next_.term = std::max(next_.term + 1, context_.cluster.row_stamp(now).time);
   // writing() fills in the value.
   term_change_ = context_.journal.writer().write(StoreArea::journal, position_key(), {});
@@ -118,6 +135,7 @@ void ReplicationStreams::release(const std::string& node, Now now) {
   const auto stream = streams_.extract(node);
   if (!stream) return;
   context_.send(node, replica_wire::Released{stream.mapped().replica});
+  if (stream.mapped().stage == Stage::complete) released_.insert(node);
   // Nothing is committed any more, so the replica stays complete. After a new term, a restart would have to
   // merge every session with its promoted duplicate.
   if (may_close_ && context_.cluster.is_shutting_down()) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <set>
 #include "node/replication/journal_tail.hpp"
 #include "node/replication/replication_context.hpp"
 #include "node/replication/slow_replica_nodes.hpp"
@@ -71,6 +72,8 @@ class ReplicationStreams final : public JournalReplication {
   bool syncing() const { return replica_nodes().size() < streams_.size(); }
   /// A replica node that is silent may yet catch up, so it must not erase its replica.
   bool expects_resume() const;
+  /// Commits wait for the majority to settle a broken link, which is no reason to refuse publishers.
+  bool holds_commits() const { return holds_commits_; }
   /// The age of the oldest unacknowledged batch.
   Duration lag() const { return lag_; }
 
@@ -114,6 +117,7 @@ class ReplicationStreams final : public JournalReplication {
   void catch_up(const std::string& node, Stream& stream, Now now);
   void trim_tail(Now now);
   void confirm_term(Now now);
+  bool must_keep_term() const;
   void read_page(const std::string& node, const Stream& stream);
   bool offer_page(const std::string& node, Stream& stream, const StorePage& page);
   void send_page(const std::string& node, Stream& stream, const StorePage& page, Now now);
@@ -132,7 +136,9 @@ class ReplicationStreams final : public JournalReplication {
   std::uint64_t first_term_change_ = 0;
   bool settled_ = false;
   bool may_close_ = false;
-  bool closed_ = false;  ///< by a shutdown
+  bool holds_commits_ = false;
+  std::set<std::string> released_;  ///< nodes whose replicas have all commits, until the next term
+  bool closed_ = false;             ///< by a shutdown
   std::map<std::string, Stream> streams_;
   SlowReplicaNodes slow_;
   std::map<std::string, Suspended> suspended_;

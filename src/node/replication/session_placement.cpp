@@ -32,6 +32,7 @@ SessionPlacement SessionReplication::placement(Now now) {
   found.unambiguous =
       !found.promoting && found.partitioned.empty() && std::ranges::all_of(found.missing, has_stopped);
   found.restored_in_doubt = !ready();
+  found.holds_commits = streams_.holds_commits();
   found.awaits_promotion = awaits_promotion_ && !ready();
   found.complete = !found.promoting && found.missing.empty() && found.partitioned.empty();
   return found;

@@ -20,6 +20,7 @@ class TermGate {
   /// False: no majority is required, and the term may begin at once.
   bool propose() { return enter(Stage::proposed); }
   bool may_begin() const { return stage_ == Stage::proposed && quorum_.is_confirmed(round_); }
+  cluster::Quorum::Round round() const { return round_; }
   void begin() { (void)enter(Stage::writing); }
   /// `reported`: the term is on disk, and has been sent to all peers.
   void advance(bool reported) {

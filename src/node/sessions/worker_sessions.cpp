@@ -78,6 +78,7 @@ void WorkerSessions::handle(const MembersChanged& m, Now) {
 void WorkerSessions::handle(const PlacementChanged& m, Now) {
   failover_pending_ = m.now->any_durable && !m.now->complete;
   promoting_ = m.now->promoting;
+  worker_.broker.journal().set_held(m.now->holds_commits);
   worker_.broker.journal().set_all_members_run(all_members_run_ && !promoting_);
 }
 
