@@ -23,6 +23,8 @@ struct Paging {
   PageSize read{512, 1024 * 1024};
   /// One step of a move, a failover, an expiry sweep or the deletion of a queue.
   PageSize bulk{4096, 2 * 1024 * 1024};
+  /// What moves, or a replica, may have in transit to one node before it has confirmed any.
+  std::size_t link_bytes = 256 * 1024;
 };
 
 }  // namespace meshmq::broker

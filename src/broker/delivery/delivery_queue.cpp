@@ -80,6 +80,12 @@ void Delivery::enqueue_offline(Session& session, Outgoing&& outgoing, Now now) {
   const std::size_t bytes = MessageQueue::bytes_of(*outgoing.message);
   const mqtt::QoS qos = outgoing.qos;
   const WallMillis earliest_expiry = queue.earliest_expiry();
+  if (QueueStream* stream = session.journal ? session.journal->stream.get() : nullptr) {
+    stream->growth = {stream->growth.messages + 1, stream->growth.bytes + bytes};
+    // Otherwise publishers that outrun the link would make each page larger than the last.
+    if (stream->page_size.reached_by(stream->growth.messages, stream->growth.bytes))
+      overload_.feeds(*outgoing.message, now);
+  }
   journal_.enqueue(session, std::move(outgoing), priority);
   sessions_.note_fed(session);
   const bool spared = requeuing_ || (session.interrupted && now.mono < session.detached_at + reconnect_grace);

@@ -181,7 +181,8 @@ void SessionJournal::read_stream(Session& session) {
   JournalState& state = *session.journal;
   QueueStream& stream = *state.stream;
   if (state.reading) return;
-  const PageSize size = config_.paging.bulk;
+  const PageSize growth = std::exchange(stream.growth, {});
+  const PageSize size{stream.page_size.messages + growth.messages, stream.page_size.bytes + growth.bytes};
   std::vector<QueueEntry> entries;
   session.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
     const std::size_t end = entries.size() + size.messages + 1;

@@ -9,6 +9,7 @@
 
 #include "broker/contract/frame.hpp"
 #include "broker/contract/outgoing.hpp"
+#include "broker/contract/paging.hpp"
 #include "broker/contract/ring.hpp"
 #include "broker/session/dedup_window.hpp"
 #include "broker/session/paged_index.hpp"
@@ -49,6 +50,9 @@ struct QueueStream {
   std::optional<std::vector<Outgoing>> page{};  ///< read, and not yet sent
   /// Copied from the session's RetainedBacklog, which gets them back when the stream ends.
   Ring<Outgoing> retained{};
+  PageSize page_size{};
+  /// Queued since the last page. The next one is larger by as much, so the remainder always shrinks.
+  PageSize growth{};
 };
 
 struct JournalState {

@@ -25,23 +25,26 @@ void write_retained_page(Session& session, PageSize size, std::string& page) {
 
 }  // namespace
 
-bool BacklogTransfer::is_long(const Session& session) const {
+bool BacklogTransfer::is_long(const Session& session, std::size_t page_bytes) const {
+  if (session.queue && session.queue->bytes() > page_bytes) return true;
   if (has_many_retained(session, world_.config.paging.bulk)) return true;
   return session.has_paged() &&
          world_.config.paging.bulk.reached_by(session.queue->paged_size(), session.queue->paged_bytes());
 }
 
-BacklogTransfer::Step BacklogTransfer::next_page(Session& session, std::string& page) {
+BacklogTransfer::Step BacklogTransfer::next_page(Session& session, std::string& page,
+                                                 std::size_t page_bytes) {
   if (!session.journal || !session.journal->stream) return Step::cancelled;
   QueueStream& stream = *session.journal->stream;
+  const PageSize bulk = world_.config.paging.bulk;
+  stream.page_size = {bulk.messages, std::min(bulk.bytes, page_bytes)};
   if (const auto messages = std::exchange(stream.page, std::nullopt); messages && !messages->empty()) {
     ByteWriter w(page);
     for (const Outgoing& outgoing : *messages) write_outgoing(w, outgoing);
     return Step::page;
   }
   if (stream.at_end && !stream.requested) {
-    const PageSize size = world_.config.paging.bulk;
-    if (has_many_retained(session, size)) write_retained_page(session, size, page);
+    if (has_many_retained(session, bulk)) write_retained_page(session, stream.page_size, page);
     return page.empty() ? Step::complete : Step::page;
   }
   world_.journal.read_stream(session);

@@ -26,8 +26,8 @@ class BacklogTransfer {
   explicit BacklogTransfer(World& world) : world_(world) {}
 
   // --- sender
-  /// More than one page is on disk only.
-  bool is_long(const Session& session) const;
+  /// The queue exceeds `page_bytes`, or more than one read of it is on disk only.
+  bool is_long(const Session& session, std::size_t page_bytes) const;
   enum class Step : std::uint8_t {
     reading,    ///< call again after SessionTransfer::page_in()
     page,       ///< send it, and call again when the receiver has committed it
@@ -35,7 +35,7 @@ class BacklogTransfer {
     cancelled,  ///< the client has connected here in the meantime
   };
   /// After SessionJournal::begin_stream().
-  Step next_page(Session& session, std::string& page);
+  Step next_page(Session& session, std::string& page, std::size_t page_bytes);
 
   // --- receiver
   void stage(BacklogId id, std::string_view client_id, Outgoing outgoing);

@@ -5,6 +5,21 @@
 
 namespace meshmq::broker {
 
+std::size_t SessionTransfer::move_bytes(std::string_view client_id) {
+  constexpr std::size_t row_bytes = 32;
+  Session* session = world_.sessions.find(client_id);
+  if (session == nullptr || session->expiry_s == 0) return 0;
+  std::size_t bytes =
+      session->subscription_count() * row_bytes + (session->queue ? session->queue->bytes() : 0);
+  if (session->retained_backlog) bytes += session->retained_backlog->size() * row_bytes;
+  if (session->journal && session->journal->dedup_window)
+    bytes += session->journal->dedup_window->size() * sizeof(DedupId);
+  for (const InflightEntry* entry : session->inflight.in_order()) {
+    if (entry->outgoing.message) bytes += MessageQueue::bytes_of(*entry->outgoing.message);
+  }
+  return bytes;
+}
+
 bool SessionTransfer::load_queue(std::string_view client_id) {
   Session* session = world_.sessions.find(client_id);
   return session == nullptr || world_.journal.load_all(*session);
@@ -19,11 +34,12 @@ bool SessionTransfer::load_for_merge(std::string_view client_id, BacklogId backl
   return load_queue(client_id) && staged_is_ready;
 }
 
-bool SessionTransfer::begin_stream(std::string_view client_id, Departure departure, Now now) {
+bool SessionTransfer::begin_stream(std::string_view client_id, Departure departure, Now now,
+                                   std::size_t page_bytes) {
   Session* session = world_.sessions.find(client_id);
   if (session == nullptr || !session->journal || session->expiry_s == 0) return false;
   if (session->journal->stream) return true;
-  if (!backlogs_.is_long(*session)) return false;
+  if (!backlogs_.is_long(*session, page_bytes)) return false;
   if (session->online) {
     closing_.close(*world_.channels.find(session->conn), CloseReason::taken_over,
                    mqtt::ReasonCode::session_taken_over, now);
@@ -34,9 +50,11 @@ bool SessionTransfer::begin_stream(std::string_view client_id, Departure departu
   return true;
 }
 
-BacklogTransfer::Step SessionTransfer::next_page(std::string_view client_id, std::string& page) {
+BacklogTransfer::Step SessionTransfer::next_page(std::string_view client_id, std::string& page,
+                                                 std::size_t page_bytes) {
   Session* session = world_.sessions.find(client_id);
-  return session == nullptr ? BacklogTransfer::Step::complete : backlogs_.next_page(*session, page);
+  return session == nullptr ? BacklogTransfer::Step::complete
+                            : backlogs_.next_page(*session, page, page_bytes);
 }
 
 void SessionTransfer::cancel_stream(std::string_view client_id) {

@@ -113,6 +113,8 @@ class SessionTransfer final : public Diversion {
   bool cancel_inbound_qos2(std::string_view client_id, Now now);
 
   // --- paged queues: session_paging.cpp
+  /// About what a move of the session would send.
+  std::size_t move_bytes(std::string_view client_id);
   /// Loads the whole queue for a snapshot. False: call again after page_in().
   bool load_queue(std::string_view client_id);
   /// The same before a session arrives, for what a merge with the one that is here needs in memory.
@@ -121,8 +123,10 @@ class SessionTransfer final : public Diversion {
   bool continue_merge(std::string_view client_id, Now now) { return merger_.continue_merge(client_id, now); }
   /// Starts to stream the queue if it is long, and closes the client's connection. True: it is being
   /// streamed.
-  bool begin_stream(std::string_view client_id, Departure departure, Now now);
-  BacklogTransfer::Step next_page(std::string_view client_id, std::string& page);
+  bool begin_stream(std::string_view client_id, Departure departure, Now now,
+                    std::size_t page_bytes = SIZE_MAX);
+  BacklogTransfer::Step next_page(std::string_view client_id, std::string& page,
+                                  std::size_t page_bytes = SIZE_MAX);
   void cancel_stream(std::string_view client_id);
   BacklogTransfer& backlogs() { return backlogs_; }
   void page_in(const QueuePage& page, Now now);

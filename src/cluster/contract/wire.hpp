@@ -44,6 +44,8 @@ inline constexpr std::uint64_t feature_free_space = 1U << 14;
 inline constexpr std::uint64_t feature_message_ids = feature_free_space;
 /// A primary keeps its replica on a stopping node if no other node can take it.
 inline constexpr std::uint64_t feature_last_replica = feature_free_space;
+/// A replica node confirms each piece of a batch, and moves have the frame Awaited.
+inline constexpr std::uint64_t feature_byte_budget = feature_free_space;
 /// Replicas catch up from their position, and a node that promotes one answers requests for its sessions.
 inline constexpr std::uint64_t feature_resume = 65536;
 /// Nodes exchange their profiles: settings that should agree, and the seed of client keys.

@@ -48,6 +48,11 @@ struct BacklogPageRead {
   std::string client_id;
   std::string page;  ///< empty: the stream has been cancelled
 };
+/// Answers a SessionExport whose session exceeds its `bytes_max`, and has not been touched.
+struct SessionMeasured {
+  std::string client_id;
+  std::size_t bytes = 0;
+};
 /// Answer to StageBacklog, once its messages are committed.
 struct BacklogStaged {
   std::uint64_t backlog = 0;

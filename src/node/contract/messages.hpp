@@ -269,7 +269,7 @@ using ToControl =
           SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled, SessionCommitted, JournalRead,
           PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead, BacklogStaged, MessagesEvicted,
           SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone,
-          ToControlIntegration, ToControlQueues>;
+          SessionMeasured, ToControlIntegration, ToControlQueues>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -443,7 +443,9 @@ struct SessionExport {
   bool discard = false;  ///< end the session instead
   broker::Departure departure = broker::Departure::to_client;
   Streaming streaming = Streaming::unsupported;
-  bool replaces_will = false;  ///< see wire::TakeOver
+  bool replaces_will = false;        ///< see wire::TakeOver
+  bool measure = false;              ///< a session above `bytes_max` is answered by SessionMeasured
+  std::size_t bytes_max = SIZE_MAX;  ///< a longer queue is streamed in pages of this size
 };
 struct SessionImport {
   std::string client_id;

@@ -63,6 +63,7 @@ enum class PeerFrame : std::uint8_t {
   replica_sums = 114,
   replica_unequal = 115,
   free_space = 116,
+  awaited = 117,
   profile = 120,
   backlog_sizes = 124,
 };
@@ -107,6 +108,7 @@ inline constexpr auto peer_frames = std::to_array<FrameRow>({
     {PeerFrame::backlog, FrameOwner::sessions},
     {PeerFrame::backlog_stored, FrameOwner::sessions},
     {PeerFrame::deduplicated, FrameOwner::sessions},
+    {PeerFrame::awaited, FrameOwner::sessions},
     {PeerFrame::question, FrameOwner::calls},
     {PeerFrame::reply, FrameOwner::calls},
     {PeerFrame::outstanding, FrameOwner::wills},

@@ -79,7 +79,7 @@ void ReplicaComparisons::send_sums(Comparison& comparison, const std::string& fr
   replica_wire::Sums sums{comparison.replica, comparison.page, from,
                           page.more ? comparison.next_key : ReplicationStreams::end_of_replicated()};
   for (const StoreChange& row : page.rows) sums.rows.emplace(row.key, hash_bytes(row.value.value_or("")));
-  context_.send(finding.replica_node, sums);
+  streams_.send_behind_rows(finding.replica_node, sums);
   comparison.sums_sent = true;
 }
 

@@ -56,6 +56,8 @@ void ReplicaStore::handle(const std::string& node, std::uint64_t incarnation, co
     return;
   StoredReplica& replica = it->second;
   replica.pieces += f.rows;
+  if (f.number == 0 && context_.cluster.has_feature(node, cluster::wire::feature_byte_budget))
+    context_.send(node, replica_wire::Replicated{f.replica, 0});
   if (f.number == 0) return;
   const std::size_t bytes = replica.pieces.size();
   auto rows = replica_wire::read_rows(std::exchange(replica.pieces, {}));

@@ -89,7 +89,7 @@ struct Rows {
 struct Replicated {
   static constexpr PeerFrame kind = PeerFrame::replicated;
   ReplicaId replica = 0;
-  std::uint64_t number = 0;
+  std::uint64_t number = 0;  ///< 0: one more piece has arrived
 };
 /// The primary continues without this replica.
 struct Released {

@@ -9,7 +9,6 @@ namespace meshmq::node {
 
 namespace {
 
-constexpr std::size_t piece_bytes = 256 * 1024;
 constexpr std::size_t tail_bytes_max = 32 * 1024 * 1024;
 
 std::string position_key() {
@@ -105,6 +104,7 @@ void ReplicationStreams::choose(std::vector<std::string> candidates, Now now) {
 void ReplicationStreams::begin_stream(const std::string& node, bool in_sync, Now now) {
   Stream& stream =
       streams_[node] = {.replica = context_.random.next(), .began = now.mono, .in_sync = in_sync};
+  stream.link = std::make_unique<ReplicaLink>(context_, node);
   context_.changed = true;
   const auto earlier = suspended_.extract(node);
   if (!earlier || !context_.cluster.has_feature(node, cluster::wire::feature_resume))
@@ -150,8 +150,12 @@ void ReplicationStreams::peer_down(const std::string& node, Now now) {
   suspend(node, now);
 }
 
-/// A new replica of a large journal takes longer than a busy node's pause, and makes further nodes busy.
-bool ReplicationStreams::is_worth_waiting_for(const std::string& node, Duration waited) const {
+bool ReplicationStreams::is_worth_waiting_for(const std::string& node, const Stream& stream, Now now) const {
+  const Duration waited = now.mono - stream.unanswered.front().at;
+  // A large batch on a slow link makes progress. Publishers must not wait for it until they are refused.
+  const bool progresses = now.mono < stream.link->confirmed_at() + replica_timeout;
+  if (progresses && (stream.stage != Stage::complete || waited < 2 * replica_timeout)) return true;
+  // A new replica of a large journal takes longer than a busy node's pause, and makes further nodes busy.
   constexpr std::size_t sessions_per_millisecond = 10;
   const Duration initial_sync(context_.journal.size() / sessions_per_millisecond);
   return waited < std::min(replica_timeout + initial_sync, busy_replica_timeout) &&
@@ -168,7 +172,7 @@ void ReplicationStreams::advance(Now now) {
     if (stream.unanswered.empty()) continue;
     const Duration waited = now.mono - stream.unanswered.front().at;
     lag_ = std::max(lag_, waited);
-    if (waited < replica_timeout || is_worth_waiting_for(node, waited)) continue;
+    if (waited < replica_timeout || is_worth_waiting_for(node, stream, now)) continue;
     context_.log.warning("Replica node {} is not responding; choosing another replica node", node);
     slow_.timed_out(node, now);
     suspend(node, now);
@@ -226,7 +230,7 @@ void ReplicationStreams::catch_up(const std::string& node, Stream& stream, Now n
     stream.stage = Stage::sent;
     stream.in_sync = true;
   }
-  send(node, stream, span->rows, now);
+  send(stream, span->rows, now);
 }
 
 void ReplicationStreams::trim_tail(Now now) {
@@ -265,8 +269,8 @@ bool ReplicationStreams::offer_page(const std::string& node, Stream& stream, con
       !page.more || !context_.cluster.has_feature(node, cluster::wire::feature_resume))
     return false;
   stream.offered_until = page.next_key();
-  context_.send(node, replica_wire::PageOffer{stream.replica, stream.next_key, stream.offered_until,
-                                              page.rows.size(), PageReuse::checksum(page.rows)});
+  stream.link->send_behind_rows(replica_wire::PageOffer{stream.replica, stream.next_key, stream.offered_until,
+                                                        page.rows.size(), PageReuse::checksum(page.rows)});
   return true;
 }
 
@@ -297,26 +301,25 @@ void ReplicationStreams::send_page(const std::string& node, Stream& stream, cons
     stream.stage = Stage::sent;
     stream.in_sync = true;
   }
-  send(node, stream, rows, now);
+  send(stream, rows, now);
   stream.page_number = stream.last_number;
 }
 
-void ReplicationStreams::send(const std::string& node, Stream& stream, std::string_view rows, Now now) {
-  for (; rows.size() > piece_bytes; rows.remove_prefix(piece_bytes))
-    context_.send(node, replica_wire::Rows{.replica = stream.replica, .rows = rows.substr(0, piece_bytes)});
+void ReplicationStreams::send(Stream& stream, std::string_view rows, Now now) {
   // A replica has no position until this process has written one to disk.
   const bool complete = stream.stage != Stage::syncing && written_.term != 0;
-  context_.send(node, replica_wire::Rows{stream.replica, ++stream.last_number, complete,
-                                         stream.behind.value_or(written_), rows});
+  stream.link->send_rows(
+      {stream.replica, ++stream.last_number, complete, stream.behind.value_or(written_), rows}, now);
   stream.unanswered.push_back(
       {stream.last_number, complete ? context_.journal.writer().durable() : 0, now.mono});
 }
 
-void ReplicationStreams::handle(const std::string& node, const replica_wire::Replicated& f) {
+void ReplicationStreams::handle(const std::string& node, const replica_wire::Replicated& f, Now now) {
   if (slow_.responded(node)) context_.changed = true;
   const auto it = streams_.find(node);
   if (it == streams_.end() || it->second.replica != f.replica) return;
   Stream& stream = it->second;
+  stream.link->confirm(f.number, now);
   for (; !stream.unanswered.empty() && stream.unanswered.front().number <= f.number;
        stream.unanswered.pop_front()) {
     MESHMQ_ASSERT(stream.unanswered.front().change >= stream.replicated, "batches are confirmed in order");
@@ -354,7 +357,7 @@ void ReplicationStreams::written(Now now) {
   written_ = writing_;
   std::optional<std::string> rows = std::exchange(rows_, std::nullopt);
   for (auto& [node, stream] : streams_) {
-    if (!stream.behind) send(node, stream, rows ? std::string_view(*rows) : std::string_view(), now);
+    if (!stream.behind) send(stream, rows ? std::string_view(*rows) : std::string_view(), now);
   }
   rows ? tail_.append(written_, std::move(*rows), now.mono) : tail_.reset(written_);
 }

@@ -7,8 +7,10 @@
 #include <string>
 #include <vector>
 
+#include <memory>
 #include <set>
 #include "node/replication/journal_tail.hpp"
+#include "node/replication/replica_link.hpp"
 #include "node/replication/replication_context.hpp"
 #include "node/replication/slow_replica_nodes.hpp"
 #include "node/replication/term_gate.hpp"
@@ -49,13 +51,17 @@ class ReplicationStreams final : public JournalReplication {
 
   /// `candidates`: nodes that can hold a replica, the preferred first.
   void choose(std::vector<std::string> candidates, Now now);
-  void handle(const std::string& node, const replica_wire::Replicated& f);
+  void handle(const std::string& node, const replica_wire::Replicated& f, Now now);
   void handle(const std::string& node, const replica_wire::Position& f, Now now);
   void handle(const std::string& node, const replica_wire::PageReused& f);
   void peer_down(const std::string& node, Now now);
   /// Continues without this node's replica. The node may be chosen for a new one.
   void release(const std::string& node, Now now);
   void advance(Now now);
+  /// See ReplicaLink.
+  void send_behind_rows(const std::string& node, const replica_wire::Frame& frame) {
+    if (streams_.contains(node)) streams_.at(node).link->send_behind_rows(frame);
+  }
 
   void writing(StoreBatch& batch) override;
   void written(Now now) override;
@@ -100,6 +106,7 @@ class ReplicationStreams final : public JournalReplication {
     bool offers_pages = true;
     bool page_differs = false;
     std::uint64_t reused_pages = 0;
+    std::unique_ptr<ReplicaLink> link{};
   };
   /// A replica that may be resumed.
   struct Suspended {
@@ -109,7 +116,7 @@ class ReplicationStreams final : public JournalReplication {
     TimePoint since{};
   };
 
-  bool is_worth_waiting_for(const std::string& node, Duration waited) const;
+  bool is_worth_waiting_for(const std::string& node, const Stream& stream, Now now) const;
   void begin_term(Now now);
   void begin_stream(const std::string& node, bool in_sync, Now now);
   /// As release(), but the replica may be resumed.
@@ -121,7 +128,7 @@ class ReplicationStreams final : public JournalReplication {
   void read_page(const std::string& node, const Stream& stream);
   bool offer_page(const std::string& node, Stream& stream, const StorePage& page);
   void send_page(const std::string& node, Stream& stream, const StorePage& page, Now now);
-  void send(const std::string& node, Stream& stream, std::string_view rows, Now now);
+  void send(Stream& stream, std::string_view rows, Now now);
 
   ReplicationContext& context_;
   std::string owner_;  ///< the name under which the disk was written

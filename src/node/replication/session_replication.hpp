@@ -81,7 +81,9 @@ class SessionReplication final : public ControlPart {
 
   void receive(const std::string& node, replica_wire::Report& f, Now now);
   void receive(const std::string& node, const replica_wire::Rows& f, Now now);
-  void receive(const std::string& node, const replica_wire::Replicated& f, Now) { streams_.handle(node, f); }
+  void receive(const std::string& node, const replica_wire::Replicated& f, Now now) {
+    streams_.handle(node, f, now);
+  }
   void receive(const std::string& node, const replica_wire::Released& f, Now) {
     held_.detach(node, f.replica);
   }

@@ -13,7 +13,7 @@ Sessions::Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& 
       ports_(ports),
       cluster_(cluster),
       flush_barriers_(flush_barriers),
-      moves_(*this, config.client_key_seed, log),
+      moves_(*this, config.client_key_seed, log, config.broker.paging.link_bytes),
       shutdown_snapshots_(*this, moves_, store),
       connacks_(cluster) {
   moves_.directory().on_change = [this](std::string_view client_id) {

@@ -87,6 +87,9 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   bool supports_backlogs(const std::string& node) const override {
     return cluster_.has_feature(node, cluster::wire::feature_backlog);
   }
+  bool has_byte_budget(const std::string& node) const override {
+    return cluster_.has_feature(node, cluster::wire::feature_byte_budget);
+  }
   bool seen_by_all(const std::string& node) const override { return cluster_.seen_by_all(node); }
   bool promote_replica(const std::string& node, const std::string& client_id) override {
     return on_replica_wanted && on_replica_wanted(node, client_id);

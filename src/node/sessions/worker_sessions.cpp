@@ -103,9 +103,13 @@ void WorkerSessions::handle(SessionExport& m, Now now) {
     worker_.broker.journal().wait(resumer(m.client_id));
   }
   if (is_put_off(m)) return;
+  if (const std::size_t bytes = std::exchange(m.measure, false) ? transfer.move_bytes(m.client_id) : 0;
+      bytes > m.bytes_max)
+    return worker_.ports.to_control(SessionMeasured{std::move(m.client_id), bytes});
   using Streaming = SessionExport::Streaming;
-  if (m.streaming == Streaming::next_page || (m.streaming == Streaming::if_long && !m.discard &&
-                                              transfer.begin_stream(m.client_id, m.departure, now))) {
+  if (m.streaming == Streaming::next_page ||
+      (m.streaming == Streaming::if_long && !m.discard &&
+       transfer.begin_stream(m.client_id, m.departure, now, m.bytes_max))) {
     if (!stream_queue(m)) return;
   } else if (!m.discard && !transfer.load_queue(m.client_id)) {
     return put_off(m);
@@ -123,7 +127,7 @@ void WorkerSessions::handle(SessionExport& m, Now now) {
 bool WorkerSessions::stream_queue(SessionExport& m) {
   using Step = broker::BacklogTransfer::Step;
   std::string page;
-  const Step step = worker_.broker.transfer().next_page(m.client_id, page);
+  const Step step = worker_.broker.transfer().next_page(m.client_id, page, m.bytes_max);
   if (step == Step::reading) put_off(m);
   if (step == Step::page || step == Step::cancelled)
     worker_.ports.to_control(BacklogPageRead{m.client_id, std::move(page)});

@@ -153,10 +153,8 @@ void SessionSpread::tick(bool rebalancing, Now now) {
 }
 
 void SessionSpread::offer_more(Now now) {
-  std::size_t bytes = 0;
-  for (const Candidate& one : offered_) bytes += one.bytes;
   const auto has_room = [&] {
-    return credit_ >= 1 && bytes < 4 * config_.broker.paging.bulk.bytes &&
+    return credit_ >= 1 && !moves_.is_saturated(planned_.front().node) &&
            offered_.size() + moves_.leaving_count() < SessionHandover::under_way_max;
   };
   for (; !planned_.empty() && has_room(); planned_.pop_front()) {
@@ -166,7 +164,6 @@ void SessionSpread::offer_more(Now now) {
     if (!unchanged || !cluster_.running(next.node) || !cluster_.seen_by_all(next.node)) continue;
     moves_.offer(next.client_id, next.node);
     --credit_;
-    bytes += next.bytes;
     next.offered_at = now.mono;
     offered_.push_back(std::move(next));
   }

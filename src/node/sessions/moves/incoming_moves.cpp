@@ -30,6 +30,10 @@ void IncomingMoves::handle(const SessionClaim& m, Now now) {
   Claim& claim = it->second;
   claim.stamp = context_.ports.next_stamp(now);
   claim.clean_start = claim.clean_start || m.clean_start;
+  for (const auto& [number, request] : claim.asked) {
+    if (!claim.for_client && context_.ports.has_byte_budget(request.node))
+      context_.send(request.node, wire::Awaited{number});
+  }
   claim.for_client = true;
   claim.waiters.emplace_back(m.worker, m.token);
   claimants_[{m.worker, m.token}] = m.client_id;

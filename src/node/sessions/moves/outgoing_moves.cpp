@@ -23,7 +23,10 @@ void OutgoingMoves::handle(const std::string& node, const wire::TakeOver& f, Now
     Export& out = it->second;
     // The new owner may yet refuse the snapshot, and the requester would then find the session nowhere.
     const bool in_transit = out.phase == Phase::sent && context_.ports.refuses_second_session();
-    if (!out.has_left() || in_transit) return (void)out.deferred.emplace_back(node, f);
+    if (!out.has_left() || in_transit) {
+      out.deferred.emplace_back(node, f);
+      return prefer(it, now);
+    }
     // After a confirmed move, the new owner withdraws its row only if the session has ended there.
     const bool ended =
         out.phase >= Phase::adopted && !out.awaits_commit && !context_.directory.newer_elsewhere(f.client_id);
@@ -65,24 +68,63 @@ void OutgoingMoves::begin_export(const std::string& node, const wire::TakeOver& 
   exports_[f.client_id] = {{node, f.request}, departure, phase, now.mono};
   exports_[f.client_id].replaces_will = f.replaces_will;
   clients_[{node, f.request}] = f.client_id;
-  if (phase == Phase::asked) ask_worker(exports_.find(f.client_id), ends);
+  if (ends)
+    return context_.ports.to_home(
+        f.client_id,
+        SessionExport{f.client_id, true, departure, SessionExport::Streaming::unsupported, f.replaces_will});
+  if (phase == Phase::asked) enqueue(exports_.find(f.client_id), now);
 }
 
-void OutgoingMoves::ask_worker(Exports::iterator it, bool discard) {
-  using Streaming = SessionExport::Streaming;
+void OutgoingMoves::enqueue(Exports::iterator it, Now now) {
   auto& [client_id, out] = *it;
-  Streaming streaming =
-      context_.ports.supports_backlogs(out.to.node) ? Streaming::if_long : Streaming::unsupported;
-  if (out.streams) streaming = Streaming::next_page;
-  out.phase = Phase::asked;
-  context_.ports.to_home(client_id,
-                         SessionExport{client_id, discard, out.departure, streaming, out.replaces_will});
+  out.phase = Phase::queued;
+  queue_.wait(client_id, out.to.node, out.awaited || out.departure == broker::Departure::to_client,
+              out.bytes);
+  admit(now);
+}
+
+void OutgoingMoves::admit(Now now) {
+  using Streaming = SessionExport::Streaming;
+  while (const auto turn = queue_.next(now)) {
+    Export& out = exports_.at(turn->client_id);
+    Streaming streaming =
+        context_.ports.supports_backlogs(out.to.node) ? Streaming::if_long : Streaming::unsupported;
+    if (out.streams) streaming = Streaming::next_page;
+    out.phase = Phase::asked;
+    context_.ports.to_home(turn->client_id, SessionExport{turn->client_id, false, out.departure, streaming,
+                                                          out.replaces_will, out.bytes == 0, turn->bytes});
+  }
+}
+
+void OutgoingMoves::handle(const SessionMeasured& m, Now now) {
+  const auto it = exports_.find(m.client_id);
+  if (it == exports_.end()) return;
+  if (it->second.phase != Phase::asked || it->second.to.node.empty()) return cancel_stream(it, now);
+  it->second.bytes = m.bytes;
+  enqueue(it, now);
+}
+
+void OutgoingMoves::handle(const std::string& node, const wire::Awaited& f, Now now) {
+  if (const auto it = export_of({node, f.request}); it != exports_.end()) prefer(it, now);
+}
+
+void OutgoingMoves::prefer(Exports::iterator it, Now now) {
+  if (!std::exchange(it->second.awaited, true) && queue_.is_waiting(it->first)) enqueue(it, now);
+}
+
+/// An empty piece of a page restarts the requester's time-out.
+void OutgoingMoves::report_progress(const Export& out) {
+  const auto report = [this](const std::string& node, wire::RequestId request) {
+    if (context_.ports.supports_backlogs(node)) context_.send(node, wire::Backlog{request, false, {}});
+  };
+  report(out.to.node, out.to.request);
+  for (const auto& [node, take_over] : out.deferred) report(node, take_over.request);
 }
 
 void OutgoingMoves::start_if_waiting(const std::string& client_id, Now now) {
   const auto it = exports_.find(client_id);
   if (it == exports_.end() || it->second.phase != Phase::waiting) return;
-  if (context_.ports.running(it->second.to.node)) return ask_worker(it, false);
+  if (context_.ports.running(it->second.to.node)) return enqueue(it, now);
   const DeferredTakeOvers deferred = std::move(it->second.deferred);
   erase(it);
   handle_all(deferred, now);
@@ -95,7 +137,8 @@ OutgoingMoves::Recall OutgoingMoves::recall(const std::string& client_id) {
   if (out.phase == Phase::returning) return Recall::in_progress;
   context_.answer(out.to.node, out.to.request, Outcome::superseded);
   context_.supersede(std::exchange(out.deferred, {}));
-  if (out.phase == Phase::streaming) context_.ports.to_home(client_id, CancelBacklogStream{client_id});
+  if (out.streams && out.phase != Phase::asked)
+    context_.ports.to_home(client_id, CancelBacklogStream{client_id});
   if (out.phase != Phase::asked) {
     erase(it);
     return Recall::nothing;
@@ -117,6 +160,8 @@ void OutgoingMoves::handle(SessionExported& m, Now now) {
     out.phase = Phase::sent;
     out.awaits_commit = m.durable && context_.ports.confirms_commits(out.to.node);
     out.since = now.mono;
+    queue_.sent(m.client_id, m.snapshot->size(), now);
+    admit(now);
     return handle_all(deferred, now);
   }
   if (out.phase == Phase::asked && !m.snapshot) context_.answer(out.to.node, out.to.request, Outcome::none);
@@ -124,6 +169,7 @@ void OutgoingMoves::handle(SessionExported& m, Now now) {
   if (m.snapshot) take_back(m.client_id);
   handle_all(deferred, now);
   context_.incoming.session_returned(m.client_id, now);
+  admit(now);
 }
 
 template <class Frame>
@@ -156,11 +202,16 @@ void OutgoingMoves::handle(const BacklogPageRead& m, Now now) {
   out.phase = Phase::streaming;
   out.streams = true;
   out.since = now.mono;
+  out.bytes = std::max(out.bytes, m.page.size());
+  queue_.sent(m.client_id, m.page.size(), now);
+  admit(now);
 }
 
-void OutgoingMoves::handle(const std::string& node, const wire::BacklogStored& f, Now) {
+void OutgoingMoves::handle(const std::string& node, const wire::BacklogStored& f, Now now) {
   const auto it = export_of({node, f.request});
-  if (it != exports_.end() && it->second.phase == Phase::streaming) ask_worker(it, false);
+  if (it == exports_.end() || it->second.phase != Phase::streaming) return;
+  queue_.confirmed(it->first, now);
+  enqueue(it, now);
 }
 
 void OutgoingMoves::cancel_stream(Exports::iterator it, Now now) {
@@ -191,6 +242,8 @@ void OutgoingMoves::handle(const std::string& node, const wire::Adopted& f, Now 
   out.since = now.mono;
   unflushed_.emplace_back(context_.ports.request_flush_barrier(), out.to);
   if (out.awaits_commit) out.flush_barrier = unflushed_.back().first;
+  if (!out.awaits_commit) queue_.confirmed(it->first, now);
+  admit(now);
   handle_all(std::exchange(out.deferred, {}), now);
 }
 
@@ -208,10 +261,12 @@ void OutgoingMoves::send_caught_up(Export& out) {
   context_.send(out.to.node, wire::CaughtUp{out.to.request});
 }
 
-void OutgoingMoves::handle(const std::string& node, const wire::Committed& f, Now) {
+void OutgoingMoves::handle(const std::string& node, const wire::Committed& f, Now now) {
   const auto it = export_of({node, f.request});
   if (it == exports_.end() || !std::exchange(it->second.awaits_commit, false)) return;
   context_.ports.to_home(it->first, SessionCommittedElsewhere{it->first});
+  queue_.confirmed(it->first, now);
+  admit(now);
 }
 
 /// A node that hangs, or cannot reach the new owner, still sends here.
@@ -237,7 +292,23 @@ void OutgoingMoves::drop_obsolete_barriers() {
   }
 }
 
+void OutgoingMoves::tick_queue(Now now) {
+  const bool reports = progress_reported_at_ + MoveTimeouts::answer_wait / 5 <= now.mono;
+  if (reports) progress_reported_at_ = now.mono;
+  std::set<std::string> queued;
+  for (const auto& [client_id, out] : exports_) {
+    if (out.phase == Phase::queued && (reports || out.to.node.empty())) queued.insert(client_id);
+  }
+  for (const std::string& client_id : queued) {
+    const auto it = exports_.find(client_id);
+    it->second.to.node.empty() ? cancel_stream(it, now) : report_progress(it->second);
+  }
+  queue_.tick(now);
+  admit(now);
+}
+
 void OutgoingMoves::tick(Now now) {
+  tick_queue(now);
   std::uint64_t unflushed = 0;
   std::set<std::string> complete;
   std::set<std::string> ready;
@@ -312,14 +383,16 @@ void OutgoingMoves::peer_down(const std::string& node) {
   // lose their destination, so that sending fails and the session is taken back.
   for (auto& [client_id, out] : exports_) {
     std::erase_if(out.deferred, [&](const auto& item) { return item.first == node; });
-    if (out.to.node == node) clients_.erase(std::exchange(out.to, {}));
+    if (out.to.node != node) continue;
+    clients_.erase(std::exchange(out.to, {}));
+    queue_.erase(client_id);
   }
 }
 
 void OutgoingMoves::take_back_all() {
   std::set<std::string> nodes;
   for (const auto& [move, client_id] : clients_) nodes.insert(move.node);
-  for (const std::string& node : nodes) lost_new_owner(node);
+  for (const std::string& node : nodes) peer_down(node);
 }
 
 void OutgoingMoves::lost_new_owner(const std::string& node) {
@@ -350,6 +423,7 @@ OutgoingMoves::Exports::iterator OutgoingMoves::export_of(const MoveId& move) {
 
 void OutgoingMoves::erase(Exports::iterator it) {
   clients_.erase(it->second.to);
+  queue_.erase(it->first);
   exports_.erase(it);
 }
 

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "broker/session/moving.hpp"
+#include "node/sessions/moves/export_queue.hpp"
 #include "node/sessions/moves/move_context.hpp"
 
 namespace meshmq::node {
@@ -23,17 +24,20 @@ class OutgoingMoves {
  public:
   static constexpr std::size_t snapshot_part_bytes = 256 * 1024;
 
-  explicit OutgoingMoves(MoveContext& context) : context_(context) {}
+  /// `link_bytes`: see broker::Paging.
+  OutgoingMoves(MoveContext& context, std::size_t link_bytes) : context_(context), queue_(link_bytes) {}
 
   // --- from the workers
   void handle(SessionExported& m, Now now);
   void handle(const BacklogPageRead& m, Now now);
+  void handle(const SessionMeasured& m, Now now);
   void handle(SessionRelay& m);
 
   // --- from other nodes
   void handle(const std::string& node, const wire::TakeOver& f, Now now);
   void handle_all(const DeferredTakeOvers& requests, Now now);
   void handle(const std::string& node, const wire::BacklogStored& f, Now now);
+  void handle(const std::string& node, const wire::Awaited& f, Now now);
   void handle(const std::string& node, const wire::Adopted& f, Now now);
   void handle(const std::string& node, const wire::Committed& f, Now now);
   void handle(const std::string& node, const wire::Refused& f, Now now);
@@ -69,8 +73,10 @@ class OutgoingMoves {
   /// The snapshot has been sent.
   bool has_left(const std::string& client_id) const;
   bool is_streaming(const std::string& client_id) const {
-    return contains(client_id) && !has_left(client_id) && exports_.at(client_id).streams;
+    return contains(client_id) && !has_left(client_id) &&
+           (exports_.at(client_id).bytes != 0 || queue_.is_waiting(client_id));
   }
+  bool is_saturated(const std::string& node) const { return queue_.has_waiting(node); }
   /// It has left, but only this node's disk is known to have it.
   bool awaits_commit(const std::string& client_id) const {
     return has_left(client_id) && exports_.at(client_id).awaits_commit;
@@ -81,6 +87,7 @@ class OutgoingMoves {
  private:
   enum class Phase : std::uint8_t {
     waiting,    ///< for messages from the previous owner, which must precede those that the session buffers
+    queued,     ///< for its turn in the ExportQueue
     asked,      ///< the worker makes the snapshot
     returning,  ///< the same, but the move has been cancelled
     streaming,  ///< the new owner commits a page of the queue
@@ -100,13 +107,20 @@ class OutgoingMoves {
     std::uint64_t flush_barrier = 0;  ///< the entry of a durable session stays until this one has passed
     bool streams = false;             ///< a page has been sent
     bool replaces_will = false;
+    bool awaited = false;   ///< a client has asked for the session since it was offered
+    std::size_t bytes = 0;  ///< of a session that has been measured
 
     bool has_left() const { return phase >= Phase::sent; }
   };
   using Exports = std::unordered_map<std::string, Export>;
 
   void begin_export(const std::string& node, const wire::TakeOver& f, RowStamp own, Now now);
-  void ask_worker(Exports::iterator it, bool discard);
+  void enqueue(Exports::iterator it, Now now);
+  /// Asks the workers for the pages and snapshots that have room.
+  void admit(Now now);
+  void prefer(Exports::iterator it, Now now);
+  void report_progress(const Export& out);
+  void tick_queue(Now now);
   /// The session stays here. The worker must have no SessionExport to answer.
   void cancel_stream(Exports::iterator it, Now now);
   /// `Frame` is wire::Image or wire::Backlog.
@@ -124,6 +138,8 @@ class OutgoingMoves {
 
   MoveContext& context_;
   Exports exports_;
+  ExportQueue queue_;
+  TimePoint progress_reported_at_{};
   std::map<MoveId, std::string> clients_;
   /// Adopted moves and the flush barriers that they wait for, in order.
   std::deque<std::pair<std::uint64_t, MoveId>> unflushed_;

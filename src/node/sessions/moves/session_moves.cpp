@@ -6,9 +6,11 @@
 
 namespace meshmq::node {
 
-SessionMoves::SessionMoves(SessionMovesPorts& ports, std::uint64_t key_seed, Logger log)
+SessionMoves::SessionMoves(SessionMovesPorts& ports, std::uint64_t key_seed, Logger log,
+                           std::size_t link_bytes)
     : context_{ports, log, directory_, incoming_, arrivals_, outgoing_, merges_},
-      directory_(context_, key_seed) {}
+      directory_(context_, key_seed),
+      outgoing_(context_, link_bytes) {}
 
 void SessionMoves::handle(SessionRegistered& m, Now now) {
   // The client has got a new session instead of the one that left.

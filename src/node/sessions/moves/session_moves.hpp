@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/contract/paging.hpp"
 #include "cluster/replication/client_rows.hpp"
 #include "node/sessions/directory/session_directory.hpp"
 #include "node/sessions/moves/arrivals.hpp"
@@ -44,7 +45,8 @@ namespace meshmq::node {
 class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
  public:
   /// `key_seed` is secret and the same on all nodes of a cluster.
-  SessionMoves(SessionMovesPorts& ports, std::uint64_t key_seed, Logger log);
+  SessionMoves(SessionMovesPorts& ports, std::uint64_t key_seed, Logger log,
+               std::size_t link_bytes = broker::Paging().link_bytes);
   SessionMoves(const SessionMoves&) = delete;
   SessionMoves& operator=(const SessionMoves&) = delete;
 
@@ -55,6 +57,7 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   void handle(SessionReleased& m, Now) { directory_.end_session(m.client_id); }
   void handle(SessionExported& m, Now now) { outgoing_.handle(m, now); }
   void handle(BacklogPageRead& m, Now now) { outgoing_.handle(m, now); }
+  void handle(SessionMeasured& m, Now now) { outgoing_.handle(m, now); }
   void handle(BacklogStaged& m, Now now) { incoming_.handle(m, now); }
   void handle(SessionImported& m, Now now) { arrivals_.handle(m, now); }
   void handle(SessionRelay& m, Now) { outgoing_.handle(m); }
@@ -125,7 +128,9 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   /// Of all sessions that are here and have not left, sorted.
   std::vector<std::string> client_ids() const;
   bool is_leaving(const std::string& client_id) const { return outgoing_.has_left(client_id); }
-  /// Its queue is being copied to its new owner.
+  /// Moves to that node are waiting for their turn, so a further offer would only wait too.
+  bool is_saturated(const std::string& node) const { return outgoing_.is_saturated(node); }
+  /// Its queue is being copied to its new owner, or waits for its turn.
   bool is_streaming(const std::string& client_id) const { return outgoing_.is_streaming(client_id); }
   /// Including those that are leaving.
   std::size_t session_count() const { return directory_.own_sessions().size(); }
@@ -146,7 +151,7 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   SessionDirectory directory_;
   IncomingMoves incoming_{context_};
   Arrivals arrivals_{context_};
-  OutgoingMoves outgoing_{context_};
+  OutgoingMoves outgoing_;
   Merges merges_{context_};
   bool declines_offers_ = false;
 };

@@ -37,6 +37,7 @@ struct Encoder {
     w.bytes(f.bytes);
   }
   void operator()(const BacklogStored& f) const { w.u64(f.request); }
+  void operator()(const Awaited& f) const { w.u64(f.request); }
   void operator()(const Relay& f) const {
     w.u64(f.request);
     w.bytes(f.bytes);
@@ -80,6 +81,9 @@ void read(ByteReader& r, Backlog& f) {
   f.bytes = r.rest();
 }
 void read(ByteReader& r, BacklogStored& f) {
+  f.request = r.u64();
+}
+void read(ByteReader& r, Awaited& f) {
   f.request = r.u64();
 }
 void read(ByteReader& r, Relay& f) {

@@ -112,8 +112,14 @@ struct BacklogStored {
   RequestId request = 0;
 };
 
+/// New owner to former: a client now waits for this session, which was offered.
+struct Awaited {
+  static constexpr PeerFrame kind = PeerFrame::awaited;
+  RequestId request = 0;
+};
+
 using Frame = OneOf<TakeOver, Answer, Image, Relay, Adopted, CaughtUp, Over, Kick, Refused, Offer, Behind,
-                    Committed, Backlog, BacklogStored>;
+                    Committed, Backlog, BacklogStored, Awaited>;
 
 std::string encode(const Frame& frame);
 Result<Frame> decode(std::string_view bytes);
