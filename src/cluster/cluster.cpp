@@ -121,10 +121,11 @@ void Cluster::force_leave(OperationId operation, const std::string& node, Now no
   quorum_->confirm_removal(node, decided, now);
 }
 
-void Cluster::shut_down() {
+void Cluster::shut_down(bool empty) {
   world_.shutting_down = true;
   if (!world_.membership.alone() && quorum_->may_resign()) {
-    world_.membership.set_stopped(true, world_.clock.next(world_.clocks.wall()));
+    const Stamp stamp = world_.clock.next(world_.clocks.wall());
+    empty ? world_.membership.set_stopped_empty(stamp) : world_.membership.set_stopped(true, stamp);
     if (quorum_->enabled()) world_.save();
     world_.broadcast(world_.view());
   }
@@ -279,6 +280,13 @@ bool Cluster::everybody_runs() const {
   const MemberRecords& records = world_.membership.records();
   return std::all_of(records.begin(), records.end(),
                      [this](const auto& item) { return !item.second.is_member() || running(item.first); });
+}
+
+bool Cluster::has_stopped_empty(const std::string& node) const {
+  const auto it = world_.membership.records().find(node);
+  return it != world_.membership.records().end() &&
+         it->second.stamp.writer.ends_with(MemberRecord::empty_mark) && !running(node) &&
+         !seen_by_others(node);
 }
 
 bool Cluster::seen_by_all(const std::string& node) const {

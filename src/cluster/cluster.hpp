@@ -70,7 +70,8 @@ class Cluster {
   const Verification& verification() const { return verification_; }
   /// Announces that this node will stop soon, so that peers hand no more sessions to it.
   void announce_end() { world_.broadcast(wire::Goodbye{.soon = true}); }
-  void shut_down();
+  /// `empty`: this node has no session, and none waits for it in a replica.
+  void shut_down(bool empty = false);
   bool is_shutting_down() const { return world_.shutting_down; }
   /// A fenced node closes its links and accepts none. It knows that the fault is its own, so it treats the
   /// other members as stopped instead of failed, and does not autoclean them.
@@ -147,6 +148,8 @@ class Cluster {
     const Peer* peer = world_.find(node);
     return peer != nullptr && peer->said_goodbye;
   }
+  /// The member was empty when it stopped, and no node has seen it since.
+  bool has_stopped_empty(const std::string& node) const;
   /// `feature` is one of the bits of wire::features. A member that is down has those that it last announced.
   bool has_feature(const std::string& node, std::uint64_t feature) const {
     const Peer* peer = world_.find(node);

@@ -76,6 +76,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   integration.connect(wills.presence());
   clean_stop.on_clients_gone = [this] { copies.clients_are_gone(); };
   clean_stop.is_needed = [this] { return copies.wind_up(); };
+  clean_stop.is_undisputed = [this] { return copies.is_undisputed(); };
   clean_stop.awaits_replicas = [this] { return copies.awaits_disconnections(); };
   copies.on_movable = std::bind_front(&SessionSpread::after_failover, &evacuation.spread());
   leave.awaits_promotion = [this] { return copies.promote_held_replicas(); };

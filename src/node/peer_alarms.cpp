@@ -21,6 +21,7 @@ void PeerAlarms::tick(Now now) {
   const std::set<std::string> before = std::exchange(raised_, {});
   report_absent(now);
   report_slow(now);
+  report_full(now);
   for (const std::string& name : before) {
     if (!raised_.contains(name)) alarms_.deactivate(name, now);
   }
@@ -51,6 +52,20 @@ void PeerAlarms::report_slow(Now now) {
             fmt::format("the link from {} to {} is congested (cluster.link_high_watermark): its QoS 0 "
                         "messages are dropped, and its other publishers are slowed",
                         cluster_.membership().self(), node),
+            now);
+    }
+  }
+}
+
+void PeerAlarms::report_full(Now now) {
+  for (const auto& [worker, nodes] : full_) {
+    for (const std::string& node : nodes) {
+      const std::string_view remedy = cluster_.seen_by_others(node)
+                                          ? "Other nodes reach it: repair that link, or stop one of its ends"
+                                          : "Start that node, or remove it with `cluster force-leave`";
+      raise("forward_buffer_full/" + node,
+            fmt::format("{} refuses publishers: its buffer for {} has reached cluster.forward_keep_bytes. {}",
+                        cluster_.membership().self(), node, remedy),
             now);
     }
   }

@@ -24,6 +24,7 @@ class PeerAlarms final : public ControlPart {
       : cluster_(cluster), alarms_(alarms), log_(log) {}
 
   void handle(SlowLinks& m, Now) { slow_[m.worker] = std::move(m.nodes); }
+  void handle(FullBuffers& m, Now) { full_[m.worker] = std::move(m.nodes); }
   void peer(const PeerEvent& event, Now now) override;
   void tick(Now now) override;
 
@@ -35,6 +36,7 @@ class PeerAlarms final : public ControlPart {
 
   void report_absent(Now now);
   void report_slow(Now now);
+  void report_full(Now now);
   void raise(const std::string& name, const std::string& text, Now now);
 
   const cluster::Cluster& cluster_;
@@ -42,6 +44,7 @@ class PeerAlarms final : public ControlPart {
   const Logger log_;
   std::map<std::string, Absence> absent_;
   std::map<WorkerIndex, std::vector<std::string>> slow_;
+  std::map<WorkerIndex, std::vector<std::string>> full_;
   std::set<std::string> raised_;
 };
 

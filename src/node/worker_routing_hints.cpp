@@ -173,6 +173,9 @@ void WorkerRouting::tick_hints() {
   if (shared_.hints().replicated()) shared_.tick(complete_, now_);
   handoff_.tick(now_);
   watch_hint_limit();
+  std::vector<std::string> full = handoff_.full_nodes();
+  if (std::exchange(full_nodes_, full) != full)
+    worker_.ports.to_control(FullBuffers{worker_.self, std::move(full)});
 }
 
 }  // namespace meshmq::node

@@ -45,7 +45,8 @@ constexpr std::string_view to_string(PublishRefusal why) {
     case PublishRefusal::paused:
       return "this node is paused because it lacks a majority (cluster.partition_handling)";
     case PublishRefusal::hints_full:
-      return "the messages stored for an unreachable node have reached cluster.forward_keep_bytes";
+      return "the messages stored for an unreachable node have reached cluster.forward_keep_bytes; the alarm "
+             "forward_buffer_full names the link and the remedy";
     case PublishRefusal::sink_backlog:
       return "the backlog of a rule's sink has reached its max_backlog_bytes, or node.session_store_max, or "
              "node.data_dir is short of space";

@@ -101,6 +101,11 @@ void Membership::set_stopped(bool stopped, Stamp stamp) {
   set(self_, MemberStatus::member, records_.at(self_).term, std::move(stamp));
 }
 
+void Membership::set_stopped_empty(Stamp stamp) {
+  stamp.writer += MemberRecord::empty_mark;
+  set(self_, MemberStatus::member, records_.at(self_).term, std::move(stamp));
+}
+
 bool Membership::merge(const MemberRecords& records) {
   bool changed = false;
   for (const auto& [name, incoming] : records) {

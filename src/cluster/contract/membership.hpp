@@ -32,6 +32,8 @@ struct MemberRecord {
 
   /// Suffix of the stamp's writer after a graceful shutdown. Earlier versions store and forward it.
   static constexpr std::string_view stopped_mark = " (stopped)";
+  /// The same for a node that has no session left.
+  static constexpr std::string_view empty_mark = " (empty) (stopped)";
 
   bool is_member() const { return status == MemberStatus::member; }
   bool was_stopped() const { return stamp.writer.ends_with(stopped_mark); }
@@ -79,6 +81,7 @@ class Membership {
   void revive(const std::string& node, Stamp stamp);
   /// Records that this node is shutting down gracefully, or is running again.
   void set_stopped(bool stopped, Stamp stamp);
+  void set_stopped_empty(Stamp stamp);
   /// Returns true if anything changed.
   bool merge(const MemberRecords& records);
 

@@ -112,6 +112,11 @@ struct SlowLinks {
   WorkerIndex worker;
   std::vector<std::string> nodes;
 };
+/// The nodes for which a worker's hints have reached cluster.forward_keep_bytes.
+struct FullBuffers {
+  WorkerIndex worker;
+  std::vector<std::string> nodes;
+};
 /// Latency histograms of one worker.
 struct WorkerTimes {
   Histogram delivery{};  ///< from PUBLISH to delivery
@@ -269,7 +274,7 @@ using ToControl =
           SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled, SessionCommitted, JournalRead,
           PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead, BacklogStaged, MessagesEvicted,
           SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone,
-          SessionMeasured, ToControlIntegration, ToControlQueues>;
+          SessionMeasured, FullBuffers, ToControlIntegration, ToControlQueues>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 

@@ -20,7 +20,7 @@ class FirstMeetings final : public ControlPart {
   FirstMeetings(const Config& config, ControlPorts& ports, cluster::Cluster& cluster)
       : config_(config), ports_(ports), cluster_(cluster) {
     if (ports.journal_disk() != nullptr) unmet_ = cluster.membership().others();
-    if (!unmet_.empty()) tell_workers(ports_, config_.workers, UnmetMembers{unmet_});
+    tell_changes();
   }
 
   bool answer_waiting(Now) override {
@@ -30,16 +30,24 @@ class FirstMeetings final : public ControlPart {
     const auto is_over = [this](const std::string& node) {
       return cluster_.replicator().in_sync_with(node) || !cluster_.membership().is_member(node);
     };
-    if (std::erase_if(unmet_, is_over) != 0 || resumes)
-      tell_workers(ports_, config_.workers, UnmetMembers{unmet_});
+    std::erase_if(unmet_, is_over);
+    tell_changes();
     return false;
   }
 
  private:
+  /// A member that has stopped empty has no routes to miss.
+  void tell_changes() {
+    std::vector<std::string> nodes = unmet_;
+    std::erase_if(nodes, [this](const std::string& node) { return cluster_.has_stopped_empty(node); });
+    if (std::exchange(told_, nodes) != nodes) tell_workers(ports_, config_.workers, UnmetMembers{told_});
+  }
+
   const Config& config_;
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
   std::vector<std::string> unmet_;
+  std::vector<std::string> told_;
   std::uint64_t pauses_ = 0;
 };
 

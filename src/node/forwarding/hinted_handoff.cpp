@@ -85,6 +85,16 @@ std::size_t HintedHandoff::guaranteed_bytes_max() const {
   return bytes;
 }
 
+std::vector<std::string> HintedHandoff::full_nodes() const {
+  std::vector<std::string> nodes;
+  if (!hint_replay_.sessions_are_missing()) return nodes;
+  for (const auto& [node, box] : boxes_) {
+    if (!links_.reaches(node) && guaranteed_bytes(node) >= worker_.config.forward_keep_bytes)
+      nodes.push_back(node);
+  }
+  return nodes;
+}
+
 bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
   const auto is_full = [this](const std::string& node) {
     return guaranteed_bytes(node) >= worker_.config.forward_keep_bytes;

@@ -39,6 +39,8 @@ class HintedHandoff {
   bool keep(Slot slot, const mqtt::MessagePtr& message, Now now);
   /// The largest backlog that must not be dropped.
   std::size_t guaranteed_bytes_max() const;
+  /// Those whose backlog has reached its limit.
+  std::vector<std::string> full_nodes() const;
   /// A message with this match would join such a backlog beyond cluster.forward_keep_bytes. What is
   /// stored for stale routes has that limit to itself, or a node that returns to a full backlog would stop
   /// all publishers.

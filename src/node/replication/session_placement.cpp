@@ -54,6 +54,7 @@ void SessionReplication::locate_running(const std::string& node, SessionPlacemen
 }
 
 void SessionReplication::locate_absent(const std::string& node, SessionPlacement& found) const {
+  if (context_.cluster.has_stopped_empty(node)) return found.promoted.push_back(node);
   const bool has_replica =
       replica_reports_.any_replica([&](const ReplicaInfo& replica) { return replica.primary == node; });
   const bool is_member = context_.cluster.membership().is_member(node);

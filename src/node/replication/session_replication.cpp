@@ -162,6 +162,11 @@ void SessionReplication::clients_are_gone() {
   });
 }
 
+bool SessionReplication::is_undisputed() const {
+  // A member that is missing may have a replica from before this node lost its disk.
+  return stage_ == Stage::serving && told_ && told_->complete && !promotion_.busy();
+}
+
 bool SessionReplication::wind_up() {
   ending_ = true;
   for (const auto& [id, replica] : held_.all()) {

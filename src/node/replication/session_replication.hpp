@@ -46,6 +46,8 @@ class SessionReplication final : public ControlPart {
   void clients_are_gone();
   /// The replicas lack those disconnections, so a shutdown would have to begin a new term.
   bool awaits_disconnections() const { return awaits_disconnections_; }
+  /// No replica is known to have sessions of this node that the node itself lacks.
+  bool is_undisputed() const;
   /// Before this node leaves the cluster; to be polled. True while it holds a replica of a failed node.
   bool promote_held_replicas();
   /// The node has lost the majority, and must ask again whether its sessions have failed over.

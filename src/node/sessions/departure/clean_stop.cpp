@@ -98,7 +98,8 @@ void CleanStop::advance(Now now) {
     stage_ = Stage::copies;
   if (stage_ == Stage::copies && may_close_links(now)) {
     enter(Stage::links, now);
-    cluster_.shut_down();
+    cluster_.shut_down(moves_.session_count() == 0 && !moves_.asking() && journal_.size() == 0 &&
+                       is_undisputed());
   }
   if (stage_ == Stage::links && (links_are_down() || since_ + link_wait <= now.mono)) {
     moves_.take_back_all();

@@ -57,6 +57,8 @@ class CleanStop final : public ControlPart {
   std::function<void()> on_clients_gone = [] {};
   /// See SessionReplication::awaits_disconnections().
   std::function<bool()> awaits_replicas = [] { return false; };
+  /// See SessionReplication::is_undisputed().
+  std::function<bool()> is_undisputed = [] { return false; };
 
   void begin(Now now);
   bool begun() const { return stage_ != Stage::none; }
