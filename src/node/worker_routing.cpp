@@ -304,7 +304,7 @@ void WorkerRouting::tick() {
   handed_back_.clear();
   links_.tick(now_, confirmed_, handed_back_, hint_replay_.retention());
   take_back();
-  stop_waiting_for_down_nodes();
+  stop_waiting_for_silent_nodes();
   settle_confirmed();
   tick_hints();
   offer_stranded();

@@ -136,7 +136,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void deliver_picks(const Envelope& envelope);
   void take_back();
   void inherit_hints(const mqtt::Message& handover);
-  void stop_waiting_for_down_nodes();
+  void stop_waiting_for_silent_nodes();
   void tick_hints();
 
   const WorkerContext worker_;

@@ -80,9 +80,11 @@ void WorkerRouting::take_back() {
   }
 }
 
-/// A node that is down will not confirm anything soon, so publishers wait for their hints instead.
-void WorkerRouting::stop_waiting_for_down_nodes() {
-  links_.take_tokens_of_down_nodes([this](Slot slot, const std::vector<Token>& tokens) {
+/// A node that is down or silent will not confirm anything soon, so publishers wait for their hints instead.
+void WorkerRouting::stop_waiting_for_silent_nodes() {
+  const TimePoint since =
+      handoff_.enabled() ? now_.mono - worker_.config.forward_ack_wait / 5 : TimePoint::min();
+  links_.take_tokens_of_silent_nodes(since, [this](Slot slot, const std::vector<Token>& tokens) {
     handoff_.save(slot);
     for (const Token token : tokens) {
       if (handoff_.enabled() && waits_.is_pending(token)) waits_.wait_for_handoff(token, now_);
@@ -96,7 +98,7 @@ void WorkerRouting::handle(const PeerDown& m, Now) {
   links_.peer_down(m.slot, handed_back_);
   take_back();
   handoff_.save(m.slot);
-  stop_waiting_for_down_nodes();
+  stop_waiting_for_silent_nodes();
   settle_confirmed();
 }
 

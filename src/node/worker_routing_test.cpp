@@ -242,7 +242,7 @@ TEST_F(PublishCommit, AHintReplacesTheConfirmationOfANodeThatGoesDown) {
 
 TEST_F(PublishCommit, AHintReplacesTheConfirmationOfASilentNodeAfterTheTimeout) {
   const Token token = publish();
-  wait(config.forward_ack_wait - Duration(1));
+  wait(config.forward_ack_wait / 5 - Duration(1));
   EXPECT_EQ(ports.batch, nullptr);
   wait(Duration(1));
   EXPECT_EQ(answer(token), std::nullopt);

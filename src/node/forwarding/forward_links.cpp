@@ -165,10 +165,12 @@ bool ForwardLinks::admit(Outbound& out, mqtt::QoS qos, Now now) {
   return qos != mqtt::QoS::at_most_once || backlog <= 2 * config_.link_bytes_max;
 }
 
-void ForwardLinks::take_tokens_of_down_nodes(
-    const std::function<void(Slot, const std::vector<Token>&)>& take) {
+void ForwardLinks::take_tokens_of_silent_nodes(
+    TimePoint silent_since, const std::function<void(Slot, const std::vector<Token>&)>& take) {
   for (auto& [slot, out] : outbound_) {
-    if (out->peer_up || !std::exchange(out->has_tokens, false)) continue;
+    const auto oldest = out->sender.oldest_unacknowledged();
+    const bool is_silent = !out->peer_up || (oldest && std::max(*oldest, out->heard_at) <= silent_since);
+    if (!is_silent || !std::exchange(out->has_tokens, false)) continue;
     std::vector<Token> tokens;
     out->sender.for_each_token([&](Token& token) {
       if (token != 0 && !is_hint_token(token)) tokens.push_back(std::exchange(token, 0));
@@ -284,12 +286,14 @@ void ForwardLinks::link_drained(LinkId link) {
 void ForwardLinks::handle_outbound(Outbound& out, const cluster::ForwardFrame& frame,
                                    std::vector<Token>& confirmed, Now now) {
   std::vector<Token> tokens;
+  out.heard_at = now.mono;
   if (frame.kind == cluster::ForwardFrame::Kind::welcome) {
     tokens = out.sender.welcome(frame.seq);
     out.pause = Duration(0);
     out.dirty = true;
   } else if (frame.kind == cluster::ForwardFrame::Kind::acknowledge) {
-    if (const auto since = out.sender.oldest_unacknowledged()) times_.add_ms((now.mono - *since).count());
+    const auto since = out.sender.oldest_unacknowledged();
+    if (since && frame.seq >= out.sender.first_unacknowledged()) times_.add_ms((now.mono - *since).count());
     tokens = out.sender.acknowledge(frame.seq);
     out.pressure.observe(out.backlog(), config_.link_bytes_max, now.mono);
   }
@@ -441,6 +445,10 @@ void ForwardLinks::acknowledge(LinkId link, Inbound& in) {
 
 void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back,
                         HintRetention retention) {
+  // The repeated acknowledgement shows the sender that this node is slow, not silent.
+  for (auto& [link, in] : inbound_) {
+    if (in.origin != nullptr && in.origin->committed_until() != in.origin->last_seq()) in.resent = true;
+  }
   for (auto& [slot, out] : outbound_) {
     out->pressure.observe(out->backlog(), config_.link_bytes_max, now.mono);
     if (out->peer_up) out->last_up = now.mono;
