@@ -188,6 +188,10 @@ cluster::DiscoveryStatus Control::discovery() const {
 const std::deque<cluster::HealRecord>& Control::heal_log() const {
   return parts_->cluster.heal_log();
 }
+std::string_view Control::check() const {
+  return parts_->check();
+}
+
 ControlStats Control::stats() const {
   return parts_->stats();
 }

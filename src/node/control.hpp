@@ -123,6 +123,8 @@ class Control {
   /// Oldest first.
   const std::deque<cluster::HealRecord>& heal_log() const;
   ControlStats stats() const;
+  /// The first invariant that is violated, as a literal; empty: none.
+  std::string_view check() const;
   /// Whether node.memory_mark is reached.
   bool lacks_memory() const;
   /// The time from SUBSCRIBE until every running node had the routes.

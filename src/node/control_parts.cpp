@@ -102,6 +102,11 @@ IntegrationContext ControlParts::lane_context() {
           [this] { return !opening.copy_notice().empty(); }};
 }
 
+std::string_view ControlParts::check() const {
+  const std::string_view violated = copies.check();
+  return violated.empty() ? sessions.moves().check() : violated;
+}
+
 ControlStats ControlParts::stats() const {
   const RouteCounts counts = listing.counts();
   return {.routes = counts.routes,
@@ -113,6 +118,7 @@ ControlStats ControlParts::stats() const {
           .copy_lag = copies.streams().lag(),
           .promoted_sessions = copies.promoted_sessions(),
           .stored_ids_overflow = journal.dedup_overflow(),
+          .invariant_violations = invariants.violations(),
           .session_store_bytes = journal.message_bytes(),
           .messages_spared = journal.spared_messages(),
           .commit_latency = journal.commit_latency(),

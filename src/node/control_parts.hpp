@@ -22,6 +22,7 @@
 #include "node/eviction_alarm.hpp"
 #include "node/forwarding/first_meetings.hpp"
 #include "node/integration/integration_part.hpp"
+#include "node/invariant_watch.hpp"
 #include "node/managed_parts.hpp"
 #include "node/memory_guard.hpp"
 #include "node/minority_pause.hpp"
@@ -70,7 +71,7 @@ struct ControlParts {
                     store_limit, integration, opening, access, admissions, settings, watches, sessions,
                     subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep, succession, leave, disk_fence, pause, queues);
+                    upkeep, succession, leave, disk_fence, pause, queues, invariants);
   }
 
   ManagedParts managed() {
@@ -80,6 +81,7 @@ struct ControlParts {
             jobs,        queues};
   }
   ControlStats stats() const;
+  std::string_view check() const;
   /// For the parts that own lanes.
   IntegrationContext lane_context();
 
@@ -120,6 +122,7 @@ struct ControlParts {
   QuotaRelay quotas{config, ports};
   EvictionAlarm evictions{alarms, log};
   PeerAlarms peer_alarms{cluster, alarms, log};
+  InvariantWatch invariants{[this] { return check(); }, log};
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
   SessionReplication copies;
   DiskFence disk_fence{config, ports, cluster, journal, copies, log};

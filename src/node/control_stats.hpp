@@ -19,6 +19,7 @@ struct ControlStats {
   Duration copy_lag{0};
   std::uint64_t promoted_sessions = 0;
   std::uint64_t stored_ids_overflow = 0;
+  std::uint64_t invariant_violations = 0;
   std::size_t session_store_bytes = 0;
   std::uint64_t messages_spared = 0;  ///< acknowledged by all their readers before they were written
   Histogram commit_latency{};

@@ -12,6 +12,7 @@
 #include "node/exclusive/worker_exclusive.hpp"
 #include "node/hooks/worker_hooks.hpp"
 #include "node/integration/worker_integration.hpp"
+#include "node/invariant_watch.hpp"
 #include "node/quotas/worker_quotas.hpp"
 #include "node/retained/worker_retained.hpp"
 #include "node/sessions/moves/worker_move_preparation.hpp"
@@ -83,6 +84,7 @@ struct Worker::Parts {
   WorkerReports reports{context, routing};
   broker::Broker broker;
   bool warned_of_sender = false;
+  TimePoint next_check{};
 };
 
 Worker::Worker(const Config& config, WorkerIndex self, std::uint64_t incarnation,
@@ -193,6 +195,14 @@ void Worker::tick(Now now) {
   parts_->broker.tick(now);
   parts_->integration.tick(now);
   parts_->routing.queues().tick(now);
+  if (now.mono < parts_->next_check) return;
+  parts_->next_check = now.mono + InvariantWatch::interval;
+  if (const std::string_view what = check(); !what.empty())
+    parts_->context.ports.to_control(InvariantViolated{what});
+}
+
+std::string_view Worker::check() const {
+  return parts_->routing.check();
 }
 
 }  // namespace meshmq::node

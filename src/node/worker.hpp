@@ -61,6 +61,8 @@ class Worker {
   bool has_work() const;
   void end_of_turn(Now now);
   void tick(Now now);
+  /// The first invariant that is violated, as a literal; empty: none.
+  std::string_view check() const;
 
  private:
   struct Parts;

@@ -83,6 +83,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void link_drained(LinkId link);
   void end_of_turn();
   void tick();
+  std::string_view check() const { return handoff_.check(); }
 
   ForwardLinks& links() { return links_; }
   WorkerQueues& queues() { return queues_; }

@@ -117,6 +117,10 @@ struct FullBuffers {
   WorkerIndex worker;
   std::vector<std::string> nodes;
 };
+/// The result of Worker::check(), a literal.
+struct InvariantViolated {
+  std::string_view what;
+};
 /// Latency histograms of one worker.
 struct WorkerTimes {
   Histogram delivery{};  ///< from PUBLISH to delivery
@@ -274,7 +278,7 @@ using ToControl =
           SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled, SessionCommitted, JournalRead,
           PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead, BacklogStaged, MessagesEvicted,
           SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone,
-          SessionMeasured, FullBuffers, ToControlIntegration, ToControlQueues>;
+          SessionMeasured, FullBuffers, InvariantViolated, ToControlIntegration, ToControlQueues>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 

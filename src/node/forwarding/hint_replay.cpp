@@ -185,4 +185,17 @@ void HintReplay::take(const mqtt::Message& wrapped, Now now) {
   }
 }
 
+std::string_view HintReplay::check() const {
+  for (const auto& [node, box] : boxes_) {
+    if (box.offered > box.hints.size()) return "an outbox has offered more hints than it has";
+    if (box.ids.size() > box.hints.size()) return "an outbox takes a message for stored that it has erased";
+    if (box.hints.empty() != (box.bytes == 0)) return "the size of an outbox is miscounted";
+    if (!box.hints.empty() && box.hints.back().row == 0) return "a hint is not in the journal";
+    const auto was_offered = [this](Slot slot) { return last_offers_.contains(slot); };
+    if (box.offered != 0 && !std::ranges::all_of(placement_->replay_targets, was_offered))
+      return "a hint counts as offered without a running node";
+  }
+  return {};
+}
+
 }  // namespace meshmq::node

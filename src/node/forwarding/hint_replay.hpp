@@ -59,6 +59,8 @@ class HintReplay {
   /// `has_all(node)`: no message waits for that node itself any more.
   void advance(const std::function<bool(const std::string&)>& has_all, Now now);
   void committed_here() { --uncommitted_here_; }
+  /// The first invariant that is violated, as a literal; empty: none.
+  std::string_view check() const;
 
   static bool are_in(const mqtt::Message& message) {
     return message.topic() == HintBatch::topic && message.publisher().empty();

@@ -255,4 +255,14 @@ void HintedHandoff::tick(Now now) {
       [this](const std::string& node) { return !boxes_.contains(node) || boxes_[node].saved.empty(); }, now);
 }
 
+std::string_view HintedHandoff::check() const {
+  for (const auto& [node, box] : boxes_) {
+    if (box.slot && !box.unsent.empty()) return "a stored message was not given to its link";
+    if (!box.slot && !box.saved.empty()) return "a stored message waits for a link that does not exist";
+    if (box.slot && box.saved_until > links_.sender(*box.slot).last_number())
+      return "messages count as stored before they are sent";
+  }
+  return hint_replay_.check();
+}
+
 }  // namespace meshmq::node

@@ -60,6 +60,8 @@ class HintedHandoff {
   void copy_to(std::vector<broker::JournalHint>& hints) const;
   /// Erases hints that are acknowledged or too old, and offers overdue ones for replay.
   void tick(Now now);
+  /// The first invariant that is violated, as a literal; empty: none.
+  std::string_view check() const;
   const broker::DiscardCounts& discards() const { return discards_; }
 
  private:

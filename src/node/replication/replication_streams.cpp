@@ -376,4 +376,21 @@ std::uint64_t ReplicationStreams::committed() const {
   return complete < context_.config.session_copies_min ? 0 : committed;
 }
 
+std::string_view ReplicationStreams::check() const {
+  if (!begun())
+    return streams_.empty() ? "" : "a journal is replicated while its sessions may have failed over";
+  if (!released_.empty() && committed() != 0) return "a term goes on without one of its replicas";
+  if (confirmed_.term != written_.term && gate_.is_open() && context_.cluster.quorum().enabled())
+    return "a term is open that no majority knows";
+  for (const auto& [node, stream] : streams_) {
+    if (stream.replicated > context_.journal.writer().durable())
+      return "a replica is ahead of its primary's disk";
+    if (stream.stage == Stage::complete && !stream.unanswered.empty() &&
+        stream.unanswered.front().change <= committed() &&
+        stream.unanswered.front().change != stream.replicated)
+      return "a batch is committed that a complete replica lacks";
+  }
+  return {};
+}
+
 }  // namespace meshmq::node

@@ -82,6 +82,8 @@ class ReplicationStreams final : public JournalReplication {
   bool holds_commits() const { return holds_commits_; }
   /// The age of the oldest unacknowledged batch.
   Duration lag() const { return lag_; }
+  /// The first invariant that is violated, as a literal; empty: none.
+  std::string_view check() const;
 
  private:
   enum class Stage : std::uint8_t { syncing, sent, complete };

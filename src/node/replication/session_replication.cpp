@@ -555,4 +555,12 @@ void SessionReplication::watch_replicas(Now now) {
   alarms_.set("session_copies_missing", text, now);
 }
 
+std::string_view SessionReplication::check() const {
+  const auto promoting = std::ranges::count_if(
+      held_.all(), [](const auto& item) { return item.second.state >= ReplicaInfo::State::promoting; });
+  if (promoting != (promotion_.busy() ? 1 : 0)) return "a replica's state disagrees with its promotion";
+  if (!ready() && !moves_.suspended()) return "sessions can move while they may have failed over";
+  return streams_.check();
+}
+
 }  // namespace meshmq::node

@@ -77,6 +77,8 @@ class SessionReplication final : public ControlPart {
   }
   const ReplicationStreams& streams() const { return streams_; }
   std::uint64_t promoted_sessions() const { return promotion_.promoted_sessions(); }
+  /// The first invariant that is violated, as a literal; empty: none.
+  std::string_view check() const;
 
  private:
   enum class Stage : std::uint8_t { off, asking, giving_up, serving };

@@ -110,6 +110,9 @@ void add_durable_sessions(Exposition& page, const node::ControlStats& stats) {
   page.counter("meshmq_session_store_dedup_overflow_total",
                "IDs of QoS 2 messages that were erased from the disk early, at its limit",
                stats.stored_ids_overflow);
+  page.counter("meshmq_invariant_violations_total",
+               "Failed consistency checks of replication, moves and buffered messages",
+               stats.invariant_violations);
   page.gauge("meshmq_session_store_bytes", "Size of the messages stored on disk for durable sessions",
              stats.session_store_bytes);
   page.counter(

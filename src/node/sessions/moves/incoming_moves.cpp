@@ -473,4 +473,17 @@ bool IncomingMoves::prolong(const std::string& client_id, Claim& claim, Now now)
   return true;
 }
 
+std::string_view IncomingMoves::check() const {
+  std::size_t clients = 0;
+  for (const auto& [client_id, claim] : claims_) {
+    clients += claim.waiters.size() + claim.granted.size();
+    if (!claim.waiters.empty() && !claim.pending()) return "a CONNECT waits for a move that has ended";
+    if (!claim.wanted() && !claim.pending()) return "a claim blocks a client ID without a purpose";
+    for (const auto& [number, request] : claim.asked) {
+      if (!requests_.contains(number)) return "the answer to a request for a session would be ignored";
+    }
+  }
+  return clients == claimants_.size() ? "" : "a CONNECT has lost its claim";
+}
+
 }  // namespace meshmq::node

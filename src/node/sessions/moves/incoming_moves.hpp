@@ -57,6 +57,7 @@ class IncomingMoves {
 
   /// How often claim_older() has found a session. A row may be withdrawn while it is claimed.
   std::uint64_t merged_count() const { return merged_count_; }
+  std::string_view check() const;
   bool contains(const std::string& client_id) const { return claims_.contains(client_id); }
   /// A request is unanswered: a session may be on its way here.
   bool asking() const {

@@ -432,4 +432,15 @@ bool OutgoingMoves::has_left(const std::string& client_id) const {
   return it != exports_.end() && it->second.has_left();
 }
 
+std::string_view OutgoingMoves::check() const {
+  for (const auto& [client_id, out] : exports_) {
+    const bool has_destination = !out.to.node.empty();
+    if (out.has_left() && !has_destination) return "a session has left for no node";
+    if (has_destination && !clients_.contains(out.to)) return "the confirmation of a move would be ignored";
+    if (queue_.is_waiting(client_id) != (out.phase == Phase::queued && has_destination))
+      return "a move has lost its place in the queue";
+  }
+  return queue_.is_balanced() ? "" : "the bytes of moves in transit are miscounted";
+}
+
 }  // namespace meshmq::node

@@ -83,6 +83,7 @@ class OutgoingMoves {
   }
   const std::string& new_owner(const std::string& client_id) const { return exports_.at(client_id).to.node; }
   std::size_t size() const { return exports_.size(); }
+  std::string_view check() const;
 
  private:
   enum class Phase : std::uint8_t {

@@ -137,6 +137,11 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   std::size_t leaving_count() const { return outgoing_.size(); }
   bool asking() const { return incoming_.asking(); }
   std::uint64_t merged_count() const { return incoming_.merged_count(); }
+  /// The first invariant that is violated, as a literal; empty: none.
+  std::string_view check() const {
+    const std::string_view violated = incoming_.check();
+    return violated.empty() ? outgoing_.check() : violated;
+  }
 
   void kick(const std::string& node, std::string_view client_id) {
     context_.send(node, wire::Kick{std::string(client_id)});
