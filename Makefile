@@ -19,7 +19,7 @@ WITH_KUBERNETES = PATH="$(abspath $(KUBE_BIN)):$$PATH" MESHMQ_BIN=$(abspath $(BI
 
 .PHONY: help deps node-deps build package package-test run check test cluster sim chaos fuzz fuzzers bench format lint clean
 .PHONY: test-asan test-tsan test-release kubernetes-tools chart-test kubernetes-test manifest upgrade-test
-.PHONY: image-test package-deps test-deps test-all distro-test coverage rolling-upgrade-test released-tests docs
+.PHONY: image-test package-deps test-deps test-all distro-test coverage rolling-upgrade-test released-tests docs model
 
 help:
 	@echo "Build and run"
@@ -44,6 +44,7 @@ help:
 	@echo "  make package-test     install package and archive in clean Debian systems (needs root)"
 	@echo "  make image-test       build the container image with buildah and run a cluster from it (needs root)"
 	@echo "  make sim              simulate SEEDS=N clusters with faults, or replay SEED=n"
+	@echo "  make model            check the protocol models in models/ with Spin"
 	@echo "  make chaos            five nodes under load while links and nodes fail; reports loss and recovery time"
 	@echo "  make fuzz             run every fuzzer for SECONDS=60 seconds"
 	@echo "  make bench            compare MeshMQ and mosquitto under the same load"
@@ -155,6 +156,9 @@ coverage: deps
 # Needs root and a mirror. ROOT=DIR keeps the system; CLANG=1 builds with its Clang.
 distro-test: deps build
 	@packaging/test/test_distribution.py --bin $(BIN) $(if $(ROOT),--root $(ROOT)) $(if $(CLANG),--clang)
+
+model: deps
+	@models/check.sh
 
 sim: node-deps
 	@$(CONFIGURE)
