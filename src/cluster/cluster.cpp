@@ -12,6 +12,17 @@ namespace {
 
 constexpr std::size_t early_messages_max = 1000;
 
+/// A member may have served alone while all others were down. Its record is therefore trusted to be empty only if a
+/// running node repeats that, whose stamp is then the later one.
+void forget_empty_marks(Membership& membership) {
+  MemberRecords records = membership.records();
+  for (auto& [node, record] : records) {
+    if (record.stamp.writer.ends_with(MemberRecord::empty_mark))
+      record.stamp = {record.stamp.time - 1, node + std::string(MemberRecord::stopped_mark)};
+  }
+  if (records != membership.records()) membership.adopt(membership.id(), records);
+}
+
 Membership restore_or_found(std::string_view image, const std::string& self, std::uint64_t seed,
                             const Logger& log) {
   if (!image.empty()) {
@@ -40,6 +51,7 @@ Cluster::Cluster(const Settings& settings, std::string_view image, RouteWriter& 
   for (std::uint32_t slot = 0; slot < settings.own_slots; ++slot) routes.set_live(Slot(slot), true);
   routes.commit();
   for (const auto& [name, record] : world_.membership.records()) world_.clock.observe(record.stamp);
+  if (!settings.pause_minority) forget_empty_marks(world_.membership);
   if (image.empty()) world_.save();
   links_.dial_members(now);
   for (const auto& [name, bits] : world_.membership.features()) {
