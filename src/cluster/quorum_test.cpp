@@ -212,6 +212,66 @@ TEST_F(QuorumTest, WithoutAutohealAPauseLastsUntilTheCommand) {
   EXPECT_EQ(settled_after(), all);
 }
 
+TEST_F(QuorumTest, MostNodesStopTogether) {
+  form("abcde");
+  for (const char name : {'c', 'd', 'e'}) node(name).machine->announce_end();
+  settled_after(200ms);
+  stop("cde");
+  EXPECT_EQ(settled_after(), "ab");
+}
+
+TEST_F(QuorumTest, OnlyTheMajorityRemovesAVoterEvenBeforeTheLeaseEnds) {
+  form("abc");
+  cut("c", "ab");
+  for (const char* other : {"a", "b"}) node('c').machine->force_leave(OperationId(9), other, nodes.now);
+  EXPECT_EQ(settled_after(), "ab");
+  EXPECT_NE(nodes.force_leave("c", "a").find("cluster recover"), std::string::npos);
+  nodes.force_leave("a", "c");
+  EXPECT_EQ(node('a').members(), "a,b");
+}
+
+TEST_F(QuorumTest, AReplacedNodeLosesItsVote) {
+  autoclean = 5min;
+  form("abc");
+  node('a').crash();
+  settled_after(20s);
+  EXPECT_EQ(node('b').members(), "a,b,c");
+  nodes.add("d").pause_minority = true;
+  start("d");
+  all += 'd';
+  nodes.join("d", "c");
+  settled_after(5s);
+  node('b').crash();
+  EXPECT_EQ(settled_after(), "cd");
+}
+
+TEST_F(QuorumTest, AFlappingNodeWaitsUnlessItIsNeeded) {
+  form("abc");
+  const auto flap = [this] {
+    cut("c", "ab");
+    settled_after(6s);
+    heal();
+    return settled_after(7s);
+  };
+  EXPECT_EQ(flap(), "abc");
+  EXPECT_EQ(flap(), "ab");
+  EXPECT_EQ(settled_after(), "abc");
+  EXPECT_EQ(flap(), "ab");
+  node('a').crash();
+  EXPECT_EQ(settled_after(7s), "bc");
+}
+
+TEST_F(QuorumTest, ABrokenLinkIsToldFromACrash) {
+  form("abcde");
+  cut("a", "b");
+  node('c').crash();
+  const Quorum::Round round = quorum('a').begin_round();
+  settled_after(2s);
+  EXPECT_TRUE(quorum('a').is_behind_broken_link("b", round));
+  EXPECT_FALSE(quorum('a').is_behind_broken_link("c", round));
+  EXPECT_FALSE(quorum('a').is_behind_broken_link("d", round));
+}
+
 TEST_F(QuorumTest, RandomCutsAndRestartsNeverLeaveTwoSidesActive) {
   autoclean = 8s;
   form("abcde");

@@ -251,6 +251,28 @@ TEST_F(PublishCommit, AHintReplacesTheConfirmationOfASilentNodeAfterTheTimeout) 
   EXPECT_EQ(rows(broker::RowKind::handoff), 1);
 }
 
+TEST_F(PublishCommit, ASlowNodeThatAnswersIsAwaitedUntilTheTimeout) {
+  const Token token = publish();
+  for (int i = 0; i < 10; ++i) {
+    EXPECT_EQ(answer(token), std::nullopt);
+    worker().link_frame(b.link, cluster::encode_forward_acknowledge(0), now);
+    wait(config.forward_ack_wait / 10);
+    commit();
+  }
+  EXPECT_EQ(answer(token), PublishRefusal::none);
+}
+
+TEST_F(PublishCommit, NobodyIsRefusedWhileCommitsAreHeld) {
+  lose_b();
+  place({.complete = false, .missing = {"b@h"}, .holds_commits = true});
+  const Token token = publish();
+  for (int i = 0; i < 12; ++i) wait(std::chrono::seconds(1));
+  EXPECT_EQ(answer(token), std::nullopt);
+  place({.complete = false, .missing = {"b@h"}});
+  for (int i = 0; i < 12; ++i) wait(std::chrono::seconds(1));
+  EXPECT_EQ(answer(token), PublishRefusal::session_store);
+}
+
 TEST_F(PublishCommit, HintsOutliveForwardKeepAndAreErasedWhenTheNodeHasThem) {
   lose_b();
   publish();
