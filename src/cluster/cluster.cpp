@@ -12,8 +12,8 @@ namespace {
 
 constexpr std::size_t early_messages_max = 1000;
 
-/// A member may have served alone while all others were down. Its record is therefore trusted to be empty only if a
-/// running node repeats that, whose stamp is then the later one.
+/// A member may have served alone while all others were down. Its record is therefore trusted to be empty
+/// only if a running node repeats that, whose stamp is then the later one.
 void forget_empty_marks(Membership& membership) {
   MemberRecords records = membership.records();
   for (auto& [node, record] : records) {

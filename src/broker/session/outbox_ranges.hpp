@@ -17,8 +17,8 @@ struct HintNumber {
   std::uint64_t run = 0;
 };
 
-/// The session has accepted each hint in these ranges, or did not need it. It sees only the hints that match its
-/// subscriptions, so a range spans the others only within one run. Forgetting a range loses no message.
+/// The session has accepted each hint in these ranges, or did not need it. It sees only the hints that match
+/// its subscriptions, so a range spans the others only within one run. Forgetting a range loses no message.
 class OutboxRanges {
  public:
   bool empty() const { return ranges_.empty(); }

@@ -26,7 +26,8 @@ bool contains_message(const Ids& ids, const Outgoing& outgoing) {
          std::ranges::any_of(outgoing.subscription_ids.values(), has_copy);
 }
 
-/// For reading a stored queue, in which the copies of one message follow each other. Only the first is tested.
+/// For reading a stored queue, in which the copies of one message follow each other. Only the first is
+/// tested.
 class SiblingCopies {
  public:
   /// Whether this is a further copy of the message that was accepted last.

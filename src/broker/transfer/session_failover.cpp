@@ -54,7 +54,8 @@ void SessionTransfer::follow(const JournalHint& hint, Now now, HintNumber number
       take_hint(session, std::move(outgoing), now);
     }
     if (number.outbox == 0) return;
-    // The other sessions of the hint's own node have received it on the link, and must not take it after a move.
+    // The other sessions of the hint's own node have received it on the link, and must not take it after a
+    // move.
     if ((meant || for_this_node) && session.journal && session.moving != Moving::leaving) {
       arrivals_.note_offered(session, number, now);
     } else if (session.arrival) {

@@ -220,8 +220,8 @@ bool Quorum::is_connected() const {
   return is_majority(count_voters(std::bind_front(&World::running, &world_)));
 }
 
-/// Each failure of an active node stalls the others until it is fenced. One that keeps failing therefore stays
-/// paused until its links have lasted, unless no node can do without it.
+/// Each failure of an active node stalls the others until it is fenced. One that keeps failing therefore
+/// stays paused until its links have lasted, unless no node can do without it.
 bool Quorum::is_on_probation(Now now) const {
   if (active_ || linked_since_ + probation_ <= now.mono) return false;
   bool answered = false;

@@ -48,7 +48,8 @@ class Quorum final : public LinkObserver {
   bool has_answered(const std::string& node, Round round) const {
     return exchange_with(node).reply.round >= round;
   }
-  /// The node has not answered that round, but a third one hears it. Either it or this node is about to pause.
+  /// The node has not answered that round, but a third one hears it. Either it or this node is about to
+  /// pause.
   bool is_behind_broken_link(const std::string& node, Round round) const;
 
   // --- for operators

@@ -6,7 +6,8 @@
 
 namespace meshmq::node {
 
-/// A removed node keeps its sessions, and may be joined again. Its record stays forever, so the wait is limited.
+/// A removed node keeps its sessions, and may be joined again. Its record stays forever, so the wait is
+/// limited.
 inline bool a_member_was_just_removed(const cluster::Cluster& cluster) {
   constexpr Duration rejoin_wait = std::chrono::hours(1);
   return std::ranges::any_of(cluster.membership().records(), [&](const auto& item) {

@@ -10,8 +10,8 @@
 
 namespace meshmq::node {
 
-/// Leases and acknowledgements share an ordered link with bulk data. As much may be in transit as the receiver
-/// has confirmed within `window`, so they wait about that long, whatever the rate of the link.
+/// Leases and acknowledgements share an ordered link with bulk data. As much may be in transit as the
+/// receiver has confirmed within `window`, so they wait about that long, whatever the rate of the link.
 class ByteBudget {
  public:
   static constexpr Duration window{500};

@@ -82,8 +82,8 @@ class ForwardLinks {
   /// Queues a QoS 1 or 2 message for an unreachable node, to be sent when it returns. False: dropped.
   /// `guaranteed`: the caller enforces cluster.forward_keep_bytes by refusing publishers.
   bool keep(Slot slot, const Envelope& envelope, Now now, bool guaranteed = false);
-  /// Calls take(slot, tokens) with the publishers that still wait for a node that is down, or that has owed an answer
-  /// since `silent_since` and sent nothing.
+  /// Calls take(slot, tokens) with the publishers that still wait for a node that is down, or that has owed
+  /// an answer since `silent_since` and sent nothing.
   void take_tokens_of_silent_nodes(TimePoint silent_since,
                                    const std::function<void(Slot, const std::vector<Token>&)>& take);
   /// Sends a control message to the node, after everything forwarded there so far. It is lost with the link.
