@@ -267,7 +267,7 @@ class ReplicationStreamsTest : public ReplicationTest {
   }
   void acknowledge(const std::string& node) {
     for (const replica_wire::Rows& rows : received<replica_wire::Rows>(node))
-      streams.handle(node, {rows.replica, rows.number});
+      streams.handle(node, replica_wire::Replicated{rows.replica, rows.number}, now);
   }
   std::uint64_t change() {
     return parts.journal.writer().write(StoreArea::journal, broker::row_key(broker::RowKind::message, 1),
@@ -329,7 +329,7 @@ TEST_F(ReplicationStreamsTest, ANodeThatIsLateTwiceBecomesTheLastChoice) {
     now = after(2);
     streams.advance(now);
     ASSERT_TRUE(streams.chosen().empty());
-    streams.handle("a@h", replica_wire::Replicated{});
+    streams.handle("a@h", replica_wire::Replicated{}, now);
     streams.choose({"a@h", "b@h"}, now);
   };
   answer_late();
@@ -404,7 +404,7 @@ class CatchUpTest : public ReplicationStreamsTest {
   void returns_at(const LogPosition& position) {
     streams.choose({"a@h"}, now);
     const replica_wire::Resume resume = received<replica_wire::Resume>("a@h").at(0);
-    streams.handle("a@h", {resume.replica, resume.number, position}, now);
+    streams.handle("a@h", replica_wire::Position{resume.replica, resume.number, position}, now);
   }
 
   ReplicaId replica = 0;
@@ -417,7 +417,7 @@ TEST_F(CatchUpTest, AReplicaGetsWhatItHasMissedAndCountsOnlyAtTheEnd) {
   const replica_wire::Rows first = received<replica_wire::Rows>("a@h").at(0);
   EXPECT_FALSE(first.complete);
   EXPECT_EQ(first.position.batch, reached.batch + 1);
-  streams.handle("a@h", {first.replica, first.number});
+  streams.handle("a@h", replica_wire::Replicated{first.replica, first.number}, now);
   missed = change();
   write();
   for (int i = 0; i < 2; ++i) {
