@@ -7,6 +7,16 @@
 
 namespace meshmq::node::segments {
 
+namespace {
+
+/// The id and the topic come first, so a large payload need not be read.
+std::uint64_t hash_of_message(std::string_view message_row) {
+  const std::string_view content = invariant_part(message_row);
+  return hash_bytes(content.substr(0, 1024), content.size());
+}
+
+}  // namespace
+
 Result<void> Bodies::fetch_own(const ReadDisk& disk, std::span<const Location> locations) {
   StoreQuery query{body_area};
   for (const Location location : locations) {
@@ -55,15 +65,15 @@ std::optional<std::string> Bodies::value(Location location) const {
 
 void Originals::note(std::string_view message_row, Location location) {
   idle_batches_ = 0;
-  if (newer_.size() == generation_rows) {
+  if (newer_.size() == generation_rows_) {
     newer_.swap(older_);
     newer_.clear();
   }
-  newer_[hash_bytes(invariant_part(message_row))] = location;
+  newer_[hash_of_message(message_row)] = location;
 }
 
 Location Originals::find(std::string_view message_row) const {
-  const std::uint64_t hash = hash_bytes(invariant_part(message_row));
+  const std::uint64_t hash = hash_of_message(message_row);
   for (const auto* generation : {&newer_, &older_}) {
     if (const auto it = generation->find(hash); it != generation->end()) return it->second;
   }

@@ -31,24 +31,26 @@ class Bodies {
   std::unordered_map<SegmentId, Body> bodies_;
 };
 
-/// Where the messages are that were last read in order to be written again: see StoreQuery::for_copy.
+/// Where messages are on disk that may be written again under other keys.
 class Originals {
  public:
+  /// Remembers at least the last `rows` messages.
+  explicit Originals(std::size_t rows) : generation_rows_(rows) {}
+
   bool empty() const { return newer_.empty(); }
   /// A batch has been written. All is forgotten once the copying has ended.
   void age() {
-    if (!empty() && ++idle_batches_ == idle_batches_max) *this = {};
+    if (!empty() && ++idle_batches_ == idle_batches_max) *this = Originals(generation_rows_);
   }
   void note(std::string_view message_row, Location location);
   /// A candidate, whose content must be compared; or no location.
   Location find(std::string_view message_row) const;
 
  private:
-  /// More than a promotion has between its reads and its writes.
-  static constexpr std::size_t generation_rows = 100'000;
   static constexpr std::size_t idle_batches_max = 1000;
 
-  /// By the hash of invariant_part().
+  std::size_t generation_rows_;
+  /// By a hash of invariant_part().
   boost::unordered_flat_map<std::uint64_t, Location> newer_;
   boost::unordered_flat_map<std::uint64_t, Location> older_;
   std::size_t idle_batches_ = 0;

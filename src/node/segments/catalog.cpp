@@ -13,13 +13,9 @@ Result<void> Catalog::load(const ReadDisk& disk) {
   for (const StoreArea area : {StoreArea::journal, StoreArea::replicas}) {
     if (auto read = load_headers(disk, area); !read) return read;
   }
-  for (auto& [id, loan] : loans_) {
-    loan.has_header = false;
-    last_id_ = std::max(last_id_, id);
-  }
-  for (const Segment& segment : segments_) {
-    if (const auto loan = loans_.find(segment.id); loan != loans_.end()) loan->second.has_header = true;
-  }
+  last_id_ = std::max(last_id_, loans_.last_lender());
+  loans_.forget_headers();
+  for (const Segment& segment : segments_) loans_.set_has_header(segment.id, true);
   StoreQuery rest{
       .area = StoreArea::replicas, .to = std::string(sizeof(std::uint64_t) + 1, '\xFF'), .bytes_max = 1};
   for (;;) {
@@ -77,7 +73,9 @@ Handle Catalog::add(SegmentId id, const Header& header, std::uint64_t live) {
   free_.empty() ? (void)segments_.emplace_back() : free_.pop_back();
   Segment& segment = segments_[handle];
   segment = {.id = id, .bytes = static_cast<std::uint32_t>(header.bytes), .area = header.series.area};
-  bytes_ += segment.bytes;
+  segment.borrowed =
+      !header.lenders.empty() && header.rows.size() == 1 && header.rows[0].weight == weight_max;
+  if (!segment.borrowed) bytes_ += segment.bytes;
   SeriesRows& rows = series_[header.series];
   for (std::size_t slot = 0; slot < header.rows.size(); ++slot) {
     const auto [row, weight] = header.rows[slot];
@@ -87,8 +85,7 @@ Handle Catalog::add(SegmentId id, const Header& header, std::uint64_t live) {
     segment.live |= std::uint64_t{1} << slot;
     segment.live_weight += weight;
   }
-  for (const SegmentId lender : header.lenders) ++loans_[lender].borrowers;
-  if (!header.lenders.empty()) lenders_[handle] = header.lenders;
+  loans_.borrow(handle, header.lenders, segment.borrowed ? segment.bytes : 0);
   segment.live == 0 ? note_change(handle) : note_if_sparse(handle);
   return handle;
 }
@@ -148,22 +145,13 @@ void Catalog::settle(StoreBatch& changes) {
 
 void Catalog::erase(Handle handle, StoreBatch& changes) {
   const Segment segment = std::exchange(segments_[handle], {});
-  bytes_ -= segment.bytes;
+  if (!segment.borrowed) bytes_ -= segment.bytes;
   free_.push_back(handle);
   sparse_.erase(segment.id);
   changes.push_back({StoreArea::journal, header_key(segment.area, segment.id)});
   if (segment.has_mask) changes.push_back({StoreArea::journal, mask_key(segment.area, segment.id)});
-  if (const auto loan = loans_.find(segment.id); loan != loans_.end()) {
-    loan->second.has_header = false;
-  } else {
-    changes.push_back({body_area, body_key(segment.id)});
-  }
-  const auto lenders = lenders_.extract(handle);
-  if (!lenders) return;
-  for (const SegmentId lender : lenders.mapped()) {
-    if (--loans_.at(lender).borrowers == 0 && !loans_.extract(lender).mapped().has_header)
-      changes.push_back({body_area, body_key(lender)});
-  }
+  if (!loans_.set_has_header(segment.id, false)) changes.push_back({body_area, body_key(segment.id)});
+  for (const SegmentId lender : loans_.release(handle)) changes.push_back({body_area, body_key(lender)});
 }
 
 }  // namespace meshmq::node::segments

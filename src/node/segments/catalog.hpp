@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <deque>
 #include <map>
-#include <unordered_map>
 #include <vector>
 
 #include "node/segments/layout.hpp"
+#include "node/segments/loans.hpp"
 #include "node/segments/row_index.hpp"
 
 namespace meshmq::node::segments {
@@ -21,6 +21,7 @@ struct Segment {
   StoreArea area = StoreArea::journal;
   bool has_mask = false;  ///< on disk
   bool changed = false;   ///< since the last Catalog::settle()
+  bool borrowed = false;  ///< it is one large row, whose bytes are in another body
 };
 
 struct SeriesRows {
@@ -44,12 +45,12 @@ class Catalog {
   const std::deque<Segment>& segments() const { return segments_; }
   bool has_segments() const { return free_.size() + 1 < segments_.size(); }
   /// The size of all segments, including their dead rows.
-  std::uint64_t bytes() const { return bytes_; }
+  std::uint64_t bytes() const { return bytes_ + loans_.orphaned_bytes(); }
   bool is_full() const { return free_.empty() && segments_.size() > handle_max; }
   /// Segments of which less than a third is live.
   const std::map<SegmentId, Handle>& sparse() const { return sparse_; }
   void forget_sparse(SegmentId id) { sparse_.erase(id); }
-  bool is_lender(SegmentId id) const { return loans_.contains(id); }
+  bool is_lender(SegmentId id) const { return loans_.is_lender(id); }
 
   SegmentId next_id() { return ++last_id_; }
   Handle add(SegmentId id, const Header& header, std::uint64_t live = UINT64_MAX);
@@ -62,12 +63,6 @@ class Catalog {
   void settle(StoreBatch& changes);
 
  private:
-  /// A body outlives its header while other segments refer to it.
-  struct Loan {
-    std::uint32_t borrowers = 0;
-    bool has_header = true;
-  };
-
   Result<void> load_headers(const ReadDisk& disk, StoreArea area);
   Result<void> load_loose(const ReadDisk& disk, StoreQuery range);
   std::optional<Place> vacate(std::optional<Place> place);
@@ -81,8 +76,7 @@ class Catalog {
   std::vector<Handle> free_;
   std::vector<Handle> changed_;
   std::map<SegmentId, Handle> sparse_;
-  std::unordered_map<SegmentId, Loan> loans_;
-  std::unordered_map<Handle, std::vector<SegmentId>> lenders_;
+  Loans loans_;
   SegmentId last_id_ = 0;
   std::uint64_t bytes_ = 0;
 };

@@ -87,7 +87,7 @@ void Packer::write_segment(const Series& series, std::span<const NewRow> rows) {
   for (const NewRow& row : rows) {
     header.rows.push_back({row.number, weight_of(row.value.size())});
     header.bytes += row.value.size();
-    slots.push_back(messages && !originals_.empty() ? slot_for(row.value) : Slot{row.value});
+    slots.push_back(messages ? slot_for(row.value) : Slot{row.value});
     if (slots.back().lender.segment != 0) header.lenders.push_back(slots.back().lender.segment);
     // Only a promotion looks for the messages of certain sessions.
     if (messages && series.area == StoreArea::replicas) list_receivers(row.value, receivers);
@@ -97,26 +97,43 @@ void Packer::write_segment(const Series& series, std::span<const NewRow> rows) {
   sort_uniquely(receivers);
   const SegmentId id = catalog_.next_id();
   catalog_.add(id, header);
+  if (messages && is_large(rows.front().value)) {
+    const Location lender = slots.front().lender;
+    originals_.written.note(rows.front().value, lender.segment != 0 ? lender : Location{id, 0});
+    if (lender.segment == 0) new_lenders_[id] = rows.front().value;
+  }
   changes_.push_back({StoreArea::journal, header_key(series.area, id), encode_header(header, receivers)});
   changes_.push_back({body_area, body_key(id), encode_body(header, slots)});
 }
 
 // ---------------------------------------------------------------- messages that are on this disk already
 
+Location Packer::find_original(std::string_view message_row) const {
+  // The newest copy on disk is the most likely to be there still.
+  const Location written = is_large(message_row) ? originals_.written.find(message_row) : Location();
+  return written.segment != 0 || originals_.read.empty() ? written : originals_.read.find(message_row);
+}
+
 void Packer::fetch_originals(std::span<const NewRow> rows) {
-  if (originals_.empty()) return;
   std::vector<Location> locations;
-  locations.reserve(rows.size());
-  for (const NewRow& row : rows) locations.push_back(originals_.find(row.value));
+  for (const NewRow& row : rows) {
+    if (const Location found = find_original(row.value); found.segment != 0) locations.push_back(found);
+  }
   // What cannot be read is written again.
   if (!lenders_.fetch(disk_, locations)) lenders_ = {};
 }
 
 Slot Packer::slot_for(std::string_view message_row) const {
-  const Location location = originals_.find(message_row);
-  const Slot* original = lenders_.slot(location);
+  const Location location = find_original(message_row);
+  if (location.segment == 0) return {message_row};
+  std::string_view original;
+  if (const auto fresh = new_lenders_.find(location.segment); fresh != new_lenders_.end()) {
+    original = fresh->second;
+  } else if (const Slot* stored = lenders_.slot(location)) {
+    original = stored->own;
+  }
   const std::string_view same = invariant_part(message_row);
-  if (original == nullptr || same.empty() || !original->own.ends_with(same)) return {message_row};
+  if (same.empty() || !original.ends_with(same)) return {message_row};
   return {message_row.substr(0, message_row.size() - same.size()), location, same.size()};
 }
 

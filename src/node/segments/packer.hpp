@@ -22,10 +22,18 @@ struct Limits {
   std::size_t sparse_max = 2048;
 };
 
+/// The rows from which a new one may borrow its message.
+struct Lenders {
+  /// See StoreQuery::for_copy. More than a promotion has between its reads and its writes.
+  Originals read{100'000};
+  /// Large messages, which come again with each retained delivery and from each worker.
+  Originals written{4096};
+};
+
 /// It updates the catalog as it goes, and lives for one batch.
 class Packer {
  public:
-  Packer(const ReadDisk& disk, Catalog& catalog, const Originals& originals, const Limits& limits)
+  Packer(const ReadDisk& disk, Catalog& catalog, Lenders& originals, const Limits& limits)
       : disk_(disk), catalog_(catalog), originals_(originals), limits_(limits) {}
 
   /// The change must outlive this object. A key may come only once.
@@ -44,14 +52,16 @@ class Packer {
   void write(const Series& series, SeriesRows& known, std::span<NewRow> rows);
   void write_segment(const Series& series, std::span<const NewRow> rows);
   void fetch_originals(std::span<const NewRow> rows);
+  Location find_original(std::string_view message_row) const;
   Slot slot_for(std::string_view message_row) const;
 
   const ReadDisk& disk_;
   Catalog& catalog_;
-  const Originals& originals_;
+  Lenders& originals_;
   const Limits& limits_;
   std::map<const SeriesRows*, std::vector<NewRow>> new_rows_;
   Bodies lenders_;
+  std::map<SegmentId, std::string_view> new_lenders_;  ///< the large rows of this batch
   StoreBatch changes_;
 };
 

@@ -23,7 +23,7 @@ struct Place {
   bool is_pending() const { return segment == 0 && slot != 0; }
 };
 
-/// An ordered map from row number to Place, at six bytes per row. Thread rule: one owner.
+/// An ordered map from row number to Place, at four bytes per row and per segment. Thread rule: one owner.
 class RowIndex {
  public:
   RowIndex() = default;
@@ -42,7 +42,7 @@ class RowIndex {
     for (auto block = blocks_.lower_bound(first / block_rows); block != blocks_.end(); ++block) {
       for (const Entry& entry : block->second.entries) {
         const std::uint64_t row = block->first * block_rows + entry.offset();
-        if (row >= first && entry.is_live() && !visit(row, entry.place())) return false;
+        if (row >= first && entry.is_live() && !visit(row, block->second.place(entry))) return false;
       }
     }
     return true;
@@ -51,30 +51,30 @@ class RowIndex {
  private:
   static constexpr std::uint64_t block_rows = 1024;
 
+  /// Ten bits of offset, ten for an index into Block::segments, six of slot and six of weight.
   struct Entry {
-    std::uint16_t offset_and_slot;
-    std::uint16_t handle_high_and_weight;
-    std::uint16_t handle_low;
+    std::uint32_t bits = 0;
 
-    static Entry of(std::uint64_t row, Place place) {
-      return {static_cast<std::uint16_t>((row % block_rows) << 6 | place.slot),
-              static_cast<std::uint16_t>((place.segment >> 16) << 6 | place.weight),
-              static_cast<std::uint16_t>(place.segment)};
+    static Entry of(std::uint64_t row, std::size_t segment_index, Place place) {
+      return {static_cast<std::uint32_t>((row % block_rows) << 22 | segment_index << 12 |
+                                         std::uint64_t{place.slot} << 6 | place.weight)};
     }
-    std::uint64_t offset() const { return std::uint64_t{offset_and_slot} >> 6; }
-    bool is_live() const { return handle_high_and_weight != 0; }
-    Place place() const {
-      return {(Handle{handle_high_and_weight} >> 6) << 16 | handle_low,
-              static_cast<std::uint8_t>(offset_and_slot & 63),
-              static_cast<std::uint8_t>(handle_high_and_weight & 63)};
-    }
+    std::uint64_t offset() const { return bits >> 22; }
+    bool is_live() const { return (bits & 63) != 0; }
   };
   /// Entries are sorted. Dead ones stay until they are most, so that taking a row moves no others.
   struct Block {
     std::vector<Entry> entries;
+    std::vector<Handle> segments;  ///< some are repeated, or no longer used
     std::size_t live = 0;
 
     std::vector<Entry>::iterator position(std::uint64_t offset);
+    Place place(Entry entry) const {
+      return {segments[(entry.bits >> 12) % block_rows], static_cast<std::uint8_t>(entry.bits >> 6 & 63),
+              static_cast<std::uint8_t>(entry.bits & 63)};
+    }
+    Entry encode(std::uint64_t row, Place where);
+    void drop_unused_segments();
   };
 
   Block* block_of(std::uint64_t row);

@@ -36,7 +36,8 @@ StoreBatch SegmentStore::pack(const StoreBatch& rows) {
   for (auto& [series, known] : catalog_.series()) take_loose(series, known, moved);
   for (const StoreChange& change : moved) packer.add(change);
   StoreBatch changes = packer.finish();
-  originals_.age();
+  originals_.read.age();
+  if (!catalog_.has_segments()) originals_ = {};
   unpacked_ = 0;
   if (catalog_.has_segments() && !std::exchange(format_raised_, true)) changes.push_back(format_row(true));
   return changes;

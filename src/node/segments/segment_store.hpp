@@ -41,8 +41,8 @@ class SegmentStore {
   const ReadDisk disk_;
   const Limits limits_;
   Catalog catalog_;
-  Originals originals_;
-  RowReader reader_{disk_, catalog_, originals_};
+  Lenders originals_;
+  RowReader reader_{disk_, catalog_, originals_.read};
   bool format_raised_ = false;
   Handle unpacked_ = 0;  ///< the segments below are gone
 };

@@ -77,6 +77,14 @@ class Segments : public ::testing::Test {
   std::size_t bodies_read = 0;
 };
 
+TEST(RowIndexTest, EveryRowMayChangeToASegmentOfItsOwn) {
+  RowIndex index;
+  for (Handle row = 0; row < 1100; ++row) index.put(row, {handle_max - row, 63, 63});
+  for (Handle row = 0; row < 1100; ++row) ASSERT_EQ(index.put(row, {row, 0, 1})->segment, handle_max - row);
+  for (Handle row = 0; row < 1100; ++row) ASSERT_EQ(index.take(row)->segment, row);
+  EXPECT_TRUE(index.empty());
+}
+
 TEST_F(Segments, AQueueIsWrittenAndDeletedWithFewKeys) {
   write(queue(own, 1000));
   EXPECT_LT(disk.rows.size(), 120U);
@@ -112,6 +120,33 @@ TEST_F(Segments, PromotedMessagesStayInPlaceAndOutliveTheirReplica) {
   EXPECT_TRUE(equals_model());
   erase(queue(own, 1000, 77));
   EXPECT_EQ(disk.rows.size(), 1U);
+}
+
+TEST_F(Segments, OverlappingDeliveriesOfALargeMessageStoreItOnce) {
+  constexpr std::size_t size = 100'000;
+  write({message(own, 1, 1, 7, size), message(own, 2, 2, 7, size), message(replica, 1, 1, 7, size)});
+  for (std::uint64_t row = 3; row < 100; ++row) {
+    write({erased(own, row - 2), message(own, row, row, 7, size)});
+    ASSERT_EQ(disk_bytes() / size, 1U);
+    ASSERT_EQ(store->body_bytes() / size, 1U);
+  }
+  restart();
+  EXPECT_TRUE(equals_model());
+  EXPECT_EQ(store->body_bytes() / size, 1U);
+  write({erased(own, 98), erased(own, 99), erased(replica, 1)});
+  EXPECT_EQ(disk.rows.size(), 1U);
+  EXPECT_EQ(store->body_bytes(), 0U);
+}
+
+TEST_F(Segments, ALargeMessageBorrowsOnlyFromAnEqualOneThatIsStillStored) {
+  write({message(own, 1, 1, 7, 5000)});
+  write({erased(own, 1)});
+  write({message(own, 2, 2, 7, 5000)});
+  write({erased(own, 2), message(own, 3, 3, 7, 5000)});
+  StoreChange other = message(own, 4, 4, 7, 5000);
+  other.value->back() = 'y';
+  write({other});
+  EXPECT_TRUE(equals_model());
 }
 
 TEST_F(Segments, AnInterruptedPromotionLeavesTheReplicaWhole) {
