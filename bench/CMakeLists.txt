@@ -41,7 +41,9 @@ set_tests_properties(
 if(NOT MESHMQ_SANITIZE)
   add_test(NAME bench.workloads COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/workloads_test.py
                                         ${CMAKE_BINARY_DIR}/bin)
-  set_tests_properties(bench.workloads PROPERTIES LABELS e2e TIMEOUT 300)
+  add_test(NAME bench.devices COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/devices.py --bin
+                                      ${CMAKE_BINARY_DIR}/bin --no-peers --scale 0.01 --seconds 0.5)
+  set_tests_properties(bench.workloads bench.devices PROPERTIES LABELS e2e TIMEOUT 300)
 endif()
 
 add_executable(bare_relay EXCLUDE_FROM_ALL peers/bare_relay.cpp)

@@ -136,6 +136,7 @@ def measure(options: argparse.Namespace, nodes: list[MeshNode], report: Report) 
     step(f"CONNECT at {reader.name[0]}", lambda: clients.append(connect(reader.port, b"consumer", clean=False)))
     step("drain", lambda: drain(clients[0], options.messages))
     step("idle", lambda: time.sleep(options.idle))
+    step("afterwards", lambda: None)
     return max(peaks)
 
 
@@ -145,7 +146,7 @@ def main() -> int:
     parser.add_argument("--payload", type=int, default=400, help="bytes, from 8 to 1,000,000")
     parser.add_argument("--shared", action="store_true", help="the client is a member of a shared group")
     parser.add_argument("--no-move", action="store_true")
-    parser.add_argument("--idle", type=float, default=30, help="seconds to wait for disk space at the end")
+    parser.add_argument("--idle", type=float, default=70, help="seconds to wait for memory and disk space at the end")
     parser.add_argument("--limit", type=float, default=200, help="MB by which a node may grow")
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
     add_out(parser)

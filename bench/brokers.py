@@ -58,6 +58,7 @@ class Broker:
     tls_port = 0
     ws_port = 0
     certificate = None
+    launcher: tuple[str, ...] = ()  # a command that executes the broker's
 
     def __init__(self, directory):
         self.directory = pathlib.Path(directory)
@@ -71,7 +72,7 @@ class Broker:
     def _spawn(self, command, env=None):
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(
-                list(map(str, command)), stdout=log, stderr=log, stdin=subprocess.DEVNULL, env=env
+                [*self.launcher, *map(str, command)], stdout=log, stderr=log, stdin=subprocess.DEVNULL, env=env
             )
 
     def _check_alive(self):
