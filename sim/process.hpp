@@ -70,7 +70,8 @@ inline broker::Paging paging_of(std::uint64_t seed) {
   return {.front = {scale * scale, 4096},
           .online_bytes = 4096 * scale,
           .read = {2 * scale, 4096},
-          .bulk = {3 * scale, 400 * scale * scale}};
+          .bulk = {3 * scale, 400 * scale * scale},
+          .reading_bytes = 1000 * scale};
 }
 
 class Process final : public LinkEnd,

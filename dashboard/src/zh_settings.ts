@@ -96,8 +96,8 @@ export const zhSettings: Record<string, string> = {
   "Directory for the node's persistent data": "存放重启后仍需保留的数据的目录",
   "When writes are fsynced. on: before they are acknowledged; interval: every node.store_sync_interval; off: when the kernel decides. A process crash without power loss loses nothing in any mode":
     "写入该目录的数据何时能经受断电：on：在答复已保存之前；interval、off：稍后。仅进程崩溃时，任何设置都不会丢失数据",
-  "Longest time that retained messages of occasional publishers wait to share an fsync; 0ms: no wait":
-    "低频发布者的保留消息为共用一次 fsync 而等待的最长时间；0ms：不等待",
+  "How long QoS 1 and retained messages of occasional publishers wait to share an fsync; 0ms: no wait":
+    "低频发布者的 QoS 1 消息和保留消息为共用一次 fsync 而等待的时间；0ms：不等待",
   "Interval between fsyncs with node.store_sync = interval": "使用 interval 时延后多久写盘",
   "Number of worker threads; 0: one per CPU core, within the CPU quota":
     "工作线程数；0：每个 CPU 核一个，不超过 CPU 配额",

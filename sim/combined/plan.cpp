@@ -148,6 +148,7 @@ Plan draw_plan(const PlanRequest& request, Random& random) {
   plan.nodes = request.nodes != 0 ? request.nodes : draw_nodes(plan.faults, random);
   plan.config.session_copies = plan.faults >= FaultKind::losses ? 1 + random.percent(20) : random.below(3);
   if (request.replicas) plan.config.session_copies = *request.replicas;
+  plan.config.store_commit_delay = Duration(2);
   for (const Feature& feature : all_features) {
     const bool chosen = request.features.empty() ? random.percent(feature.percent)
                                                  : std::ranges::count(request.features, feature.name) != 0;

@@ -237,6 +237,7 @@ void Broker::set_memory_use(MemoryUse use) {
   World& world = parts_->world;
   world.allowance = allowance(use);
   world.delivery.limit_queues(world.allowance.queued_bytes);
+  world.journal.set_low_memory(use != MemoryUse::normal);
 }
 
 }  // namespace meshmq::broker

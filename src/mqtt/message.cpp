@@ -26,6 +26,7 @@ Message::Message(const MessageParts& parts)
       origin_(parts.origin),
       qos_(parts.qos),
       flags_(static_cast<std::uint8_t>(parts.retain * flag_retain | parts.sequenced * flag_sequenced |
+                                       parts.occasional * flag_occasional |
                                        static_cast<std::uint8_t>(parts.will))) {
   char* to = const_cast<char*>(data());
   to = put_bytes(to, parts.topic);
@@ -91,9 +92,10 @@ std::size_t Message::encoded_size() const {
   return size;
 }
 
-char* Message::encode_head(char* to) const {
+char* Message::encode_head(char* to, bool as_occasional) const {
+  const int flags = as_occasional ? flags_ : flags_ & ~flag_occasional;
   const bool has_expiry = expiry_s_ != no_expiry;
-  *to++ = static_cast<char>(static_cast<std::uint8_t>(qos_) | flags_ | (has_expiry ? wire_has_expiry : 0));
+  *to++ = static_cast<char>(static_cast<std::uint8_t>(qos_) | flags | (has_expiry ? wire_has_expiry : 0));
   if (has_expiry) to = put_integer<4>(to, expiry_s_);
   to = put_integer<8>(to, static_cast<std::uint64_t>(created_at_));
   to = put_integer<8>(to, id_);
@@ -120,6 +122,7 @@ Result<MessagePtr> Message::decode(std::string_view bytes, WallMillis clock_ahea
   parts.qos = static_cast<QoS>(flags & wire_qos_mask);
   parts.retain = (flags & flag_retain) != 0;
   parts.sequenced = (flags & flag_sequenced) != 0;
+  parts.occasional = (flags & flag_occasional) != 0;
   parts.will = static_cast<WillKind>(flags & flags_will);
   if ((flags & wire_has_expiry) != 0) parts.expiry_s = r.u32();
   parts.created_at = r.time() + clock_ahead;

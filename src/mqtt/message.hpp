@@ -44,6 +44,8 @@ struct MessageParts {
   /// Message::parts() clears it, because a copy may be routed later.
   bool sequenced = false;
   WillKind will = WillKind::none;
+  /// Its publisher can afford node.store_commit_delay. Message::parts() clears it, and it is not stored.
+  bool occasional = false;
 };
 
 class Message;
@@ -69,6 +71,7 @@ class Message {
   QoS qos() const { return qos_; }
   bool retain() const { return (flags_ & flag_retain) != 0; }
   bool sequenced() const { return (flags_ & flag_sequenced) != 0; }
+  bool occasional() const { return (flags_ & flag_occasional) != 0; }
   WillKind will() const { return static_cast<WillKind>(flags_ & flags_will); }
   WallMillis created_at() const { return created_at_; }
   /// Identifies duplicates of a message that arrived by two routes; 0 if it has no id.
@@ -96,12 +99,13 @@ class Message {
   void encode(std::string& out) const;
   std::size_t encoded_size() const;
   /// Writes the encoded form up to the payload, which comes last. Returns the position for the payload.
-  char* encode_head(char* to) const;
+  char* encode_head(char* to, bool as_occasional = false) const;
   /// Decodes exactly what encode() made; the input must hold nothing else.
   /// `clock_ahead`: how far this node's clock is ahead of the sender's, for the time of acceptance.
   static Result<MessagePtr> decode(std::string_view bytes, WallMillis clock_ahead = 0,
                                    std::uint16_t origin = 0);
 
+  bool has_one_holder() const { return refs_.load(std::memory_order_relaxed) == 1; }
   void add_ref() const { refs_.fetch_add(1, std::memory_order_relaxed); }
   void release() const {
     // The only holder needs no locked instruction.
@@ -117,6 +121,7 @@ class Message {
   static constexpr std::uint8_t flag_retain = 0x04;
   static constexpr std::uint8_t flag_sequenced = 0x10;
   static constexpr std::uint8_t flags_will = 0x60;
+  static constexpr std::uint8_t flag_occasional = 0x80;
 
   explicit Message(const MessageParts& parts);
   static void destroy(const Message* message);

@@ -94,7 +94,10 @@ bool Control::end_of_turn(Now now) {
 }
 
 std::optional<TimePoint> Control::next_turn() const {
-  return parts_->store.deferred_until();
+  const auto tables = parts_->store.deferred_until();
+  const auto journal = parts_->journal.writer().deferred_until();
+  if (tables && journal) return std::min(tables, journal);
+  return tables ? tables : journal;
 }
 
 // ---------------------------------------------------------------- operators

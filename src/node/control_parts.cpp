@@ -121,6 +121,7 @@ ControlStats ControlParts::stats() const {
           .invariant_violations = invariants.violations(),
           .session_store_bytes = journal.message_bytes(),
           .messages_spared = journal.spared_messages(),
+          .reads_delayed = journal.delayed_reads(),
           .commit_latency = journal.commit_latency(),
           .store_waiting = store.unwritten() + journal.writer().unwritten(),
           .store_failing = !disk.complaint().empty() || !journal.disk().complaint().empty(),

@@ -22,6 +22,7 @@ struct ControlStats {
   std::uint64_t invariant_violations = 0;
   std::size_t session_store_bytes = 0;
   std::uint64_t messages_spared = 0;  ///< acknowledged by all their readers before they were written
+  std::uint64_t reads_delayed = 0;    ///< of queues, for lack of memory or behind other reads
   Histogram commit_latency{};
   std::size_t store_waiting = 0;  ///< changed rows that are not on disk yet
   bool store_failing = false;     ///< the alarm store_failing or session_store_full is active

@@ -39,7 +39,8 @@ void PeerEvents::operation_done(OperationId operation, Result<void> result) {
 }
 
 void PeerEvents::peer_up(Slot slot, const std::string& node, std::uint64_t incarnation) {
-  tell_workers(PeerUp{slot, node, incarnation});
+  tell_workers(
+      PeerUp{slot, node, incarnation, node_.cluster.has_feature(node, cluster::wire::feature_occasional)});
   events_.push_back({node, PeerCame{slot, incarnation}});
 }
 

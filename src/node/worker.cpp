@@ -28,6 +28,7 @@ namespace {
 broker::Config broker_config(const Config& config) {
   broker::Config result = config.broker;
   result.node_name = config.name;
+  result.occasional_after = config.occasional_after();
   result.server_reference = config.server_reference;
   // Hints for durable sessions outlive cluster.forward_keep, for as long as their sender is a member.
   const Duration membership = config.autoclean > Duration(0) ? config.autoclean : std::chrono::hours(1);

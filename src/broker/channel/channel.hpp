@@ -66,11 +66,12 @@ struct Channel {
   std::uint16_t paused = 0;          ///< PauseReasons
   std::uint32_t acl_generation = 0;  ///< of `acl`
   SessionToken claim;                ///< of SessionPort::claim(), until it is connected
-  bool claimed = false;              ///< no other node has the session
-  bool left_behind = false;          ///< an older session of this client is unreachable
-  bool session_busy = false;         ///< see Connecting::claim_failed()
+  bool claimed : 1 = false;          ///< no other node has the session
+  bool session_busy : 1 = false;     ///< see Connecting::claim_failed()
   /// [MQTT-3.1.2-29] Whether reason strings may be sent; false until CONNECT allows it.
-  bool problem_information = false;
+  bool problem_information : 1 = false;
+  bool left_behind = false;              ///< an older session of this client is unreachable
+  std::uint16_t published_ms = 0;        ///< the low bits of the time of its last QoS 1 message; 0: none
   std::uint16_t pending_subscribes = 0;  ///< SUBACKs not yet sent
   std::uint16_t listener_port = 0;       ///< 0: none
   std::uint32_t packet_bytes_max = 0;    ///< [MQTT-3.1.2-24] the client's limit, once connected

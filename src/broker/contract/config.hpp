@@ -105,6 +105,7 @@ struct Config {
   SlowSettings slow_subscribers = {};                        ///< node: slow_subs.*
   Duration tick_interval = std::chrono::milliseconds(200);   ///< node
   Duration message_lateness_max = std::chrono::seconds(60);  ///< node: cluster.forward_keep
+  Duration occasional_after{};                               ///< node: from node.store_commit_delay
   std::string zone_name = {};  ///< identifies the zone across nodes and starts; empty: its number does
   Paging paging = {};          ///< node
   DedupLimits dedup = {};      ///< node

@@ -23,6 +23,10 @@ struct Paging {
   PageSize read{512, 1024 * 1024};
   /// One step of a move, a failover, an expiry sweep or the deletion of a queue.
   PageSize bulk{4096, 2 * 1024 * 1024};
+  /// The reads in progress on one node.
+  std::size_t reading_bytes = 8 * 1024 * 1024;
+  /// Above node.memory_mark: the size of a read, and what a client may have in memory before its next one.
+  std::size_t low_memory_bytes = 32 * 1024;
   /// What moves, or a replica, may have in transit to one node before it has confirmed any.
   std::size_t link_bytes = 256 * 1024;
 };

@@ -40,9 +40,10 @@ std::uint32_t* SharedGroups::index_in(const Session& session, const SharedGroup&
   return it == session.shared->end() ? nullptr : &it->index;
 }
 
-bool SharedGroups::contains(const Session& session, std::string_view name) {
+const SubscriptionOptions* SharedGroups::options_of(const Session& session, std::string_view name) {
   const SharedGroup* group = find(name);
-  return group != nullptr && index_in(session, *group) != nullptr;
+  const std::uint32_t* index = group == nullptr ? nullptr : index_in(session, *group);
+  return index == nullptr ? nullptr : &group->members[*index].options;
 }
 
 SharedGroups::Joined SharedGroups::join(Session& session, std::string_view name,

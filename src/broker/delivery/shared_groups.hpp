@@ -97,7 +97,11 @@ class SharedGroups {
     groups_.for_each([&](SharedGroup* group) { visit(*group); });
   }
   SharedGroup* find(std::string_view name);
-  bool contains(const Session& session, std::string_view name);
+  bool contains(const Session& session, std::string_view name) {
+    return options_of(session, name) != nullptr;
+  }
+  /// nullptr: the session is no member.
+  const SubscriptionOptions* options_of(const Session& session, std::string_view name);
   /// Memberships of present members.
   std::size_t size() const { return size_; }
   /// Those added less those removed while their sessions were Session::listed.

@@ -1,23 +1,14 @@
 #include "broker/journal/joinable_rows.hpp"
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "broker/journal/shared_messages.hpp"
 
 namespace meshmq::broker {
 
 namespace {
-
-/// An id does not prove equality: a copy with another topic or QoS keeps it.
-bool have_equal_content(const mqtt::Message& a, const mqtt::Message& b) {
-  const auto content = [](const mqtt::Message& m) {
-    return std::tuple(m.created_at(), m.expiry_s(), m.qos(), m.retain(), m.sequenced(), m.will(), m.topic(),
-                      m.publisher(), m.properties(), m.payload());
-  };
-  return &a == &b || content(a) == content(b);
-}
 
 std::size_t memory_of(const JoinableRows::Row& row) {
   return 2 * sizeof(row) + row.message->footprint() + row.receivers.size();
@@ -25,20 +16,15 @@ std::size_t memory_of(const JoinableRows::Row& row) {
 
 }  // namespace
 
-const mqtt::MessagePtr& JoinableRows::intern(const mqtt::MessagePtr& message) const {
-  const auto it = open_.find(message->id());
-  return it != open_.end() && have_equal_content(*it->second->message, *message) ? it->second->message
-                                                                                 : message;
-}
-
 JoinableRows::Row* JoinableRows::find(const mqtt::Message& message, RowNumber after) {
   constexpr std::size_t receivers_bytes_min = 256;
   const auto it = open_.find(message.id());
   if (it == open_.end()) return nullptr;
   Row& row = *it->second;
   // Writing a long list again and again would cost more than a second row.
-  const bool is_full =
-      row.new_readers == 0 && row.receivers.size() >= std::max(receivers_bytes_min, message.footprint());
+  const bool is_full = row.new_readers == 0
+                           ? row.receivers.size() >= std::max(receivers_bytes_min, message.footprint())
+                           : is_row_full(row.receivers, message);
   return row.number > after && !is_full && have_equal_content(*row.message, message) ? &row : nullptr;
 }
 

@@ -32,8 +32,6 @@ class JoinableRows {
 
   bool empty() const { return rows_.empty(); }
   std::size_t bytes() const { return bytes_; }
-  /// An equal message that is in memory already, or else the argument.
-  const mqtt::MessagePtr& intern(const mqtt::MessagePtr& message) const;
   /// A row of this message that follows the row `after`, and that is worth writing again; or nullptr.
   Row* find(const mqtt::Message& message, RowNumber after);
   Row& open(RowNumber number, const mqtt::MessagePtr& message);

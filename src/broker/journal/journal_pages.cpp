@@ -14,24 +14,17 @@ void end_queue_stream(Session& session) {
   if (stream && !stream->retained.empty()) session.retained_backlog->put_back(std::move(stream->retained));
 }
 
-/// Collects rows until the page is full.
-struct PageBuilder {
-  PageSize limit;
-  std::vector<RowNumber> rows{};
-  std::size_t bytes = 0;
-
-  bool full() const { return limit.reached_by(rows.size(), bytes); }
-  /// Returns whether there is room for more.
-  bool add(const QueueEntry& entry) {
-    rows.push_back(entry.row);
-    bytes += entry.bytes;
-    return !full();
-  }
-};
-
 /// The consumer of a lane reads all the time, so what it is about to take stays in memory.
 PageSize front_of(const Session& session, const Paging& paging) {
   return is_lane(session.client_id) ? paging.bulk : paging.front;
+}
+
+/// For a page that was requested before memory became short. The client asks for the rest later.
+void shorten(QueuePage& page, const Session* session, std::size_t bytes) {
+  if (page.purpose != PagePurpose::deliver || session == nullptr || !session->online ||
+      session->journal->pinned)
+    return;
+  if (page.bytes > bytes) page.rows.resize(1 + page.rows.size() * bytes / page.bytes);
 }
 
 /// Restores the order of JournalState::open after rows were appended at `from`.
@@ -47,6 +40,21 @@ void sort_open(Ring<MessageRow>& open, std::size_t from) {
 }
 
 }  // namespace
+
+/// Collects rows until the page is full.
+struct SessionJournal::PageBuilder {
+  PageSize limit;
+  std::vector<RowNumber> rows{};
+  std::size_t bytes = 0;
+
+  bool full() const { return limit.reached_by(rows.size(), bytes); }
+  /// Returns whether there is room for more.
+  bool add(const QueueEntry& entry) {
+    rows.push_back(entry.row);
+    bytes += entry.bytes;
+    return !full();
+  }
+};
 
 // ---------------------------------------------------------------- paging out
 
@@ -97,33 +105,67 @@ void SessionJournal::page_out(Session& session) {
 
 // ---------------------------------------------------------------- requests
 
-void SessionJournal::request(RowNumber session, std::string client_id, PagePurpose purpose,
-                             std::vector<RowNumber> rows) {
-  QueuePage page{session, std::move(client_id), purpose, std::move(rows)};
-  for (const RowNumber row : page.rows) {
-    const Unwritten* stored = find_unwritten(row);
-    page.values.push_back(stored ? message_value(stored->receivers, *stored->message) : arrived_.read(row));
-  }
-  wanted_pages_.push_back(std::move(page));
+void SessionJournal::request(QueuePage page, PageBuilder rows) {
+  constexpr std::size_t key_and_receivers_bytes = 256;
+  page.bytes = rows.bytes + rows.rows.size() * key_and_receivers_bytes;
+  page.rows = std::move(rows.rows);
+  if (!requests_.add(std::move(page))) ++next_.delayed_reads;
 }
 
-void SessionJournal::request(Session& session, PagePurpose purpose, std::vector<RowNumber> rows) {
+void SessionJournal::request(Session& session, PagePurpose purpose, PageBuilder rows) {
   MESHMQ_ASSERT(!session.journal->reading, "a session reads one page at a time");
   session.journal->reading = true;
-  request(session.journal->number, session.client_id.str(), purpose, std::move(rows));
+  request({session.journal->number, session.client_id.str(), purpose}, std::move(rows));
+}
+
+std::vector<QueuePage> SessionJournal::take_wanted_pages() {
+  std::vector<QueuePage> pages;
+  while (requests_.can_start()) {
+    QueuePage& page = pages.emplace_back(requests_.start(now_.mono));
+    if (low_memory_) shorten(page, find(page.session), config_.paging.low_memory_bytes);
+    for (const RowNumber row : page.rows) {
+      const Unwritten* stored = find_unwritten(row);
+      page.values.push_back(stored != nullptr && stored->message
+                                ? message_value(stored->receivers, *stored->message)
+                                : arrived_.read(row));
+    }
+  }
+  return pages;
+}
+
+/// Each acknowledgement asks again, so a client with messages in flight can wait.
+bool SessionJournal::waits_for_memory(const Session& session) {
+  if (!low_memory_ || !session.online || session.inflight.empty()) return false;
+  const Ring<MessageRow>& open = session.journal->open;
+  for (std::size_t i = 0, bytes = 0; i < open.size(); ++i) {
+    bytes += open[i].bytes;
+    if (bytes < config_.paging.low_memory_bytes) continue;
+    if (awaiting_memory_.insert(session.journal->number).second) ++next_.delayed_reads;
+    return true;
+  }
+  return false;
+}
+
+void SessionJournal::set_low_memory(bool low) {
+  low_memory_ = low;
+  if (low) return;
+  for (const RowNumber number : std::exchange(awaiting_memory_, {})) {
+    Session* session = find(number);
+    if (session != nullptr && session->online && session->has_paged()) read_ahead(*session);
+  }
 }
 
 void SessionJournal::read_ahead(Session& session) {
-  if (session.journal->reading) return;
-  const PageSize size = config_.paging.read;
-  std::vector<RowNumber> rows;
+  if (session.journal->reading || waits_for_memory(session)) return;
+  PageSize size = config_.paging.read;
+  if (low_memory_ && session.online) size.bytes = std::min(size.bytes, config_.paging.low_memory_bytes);
+  PageBuilder all{size};
   session.queue->for_each_index([&](const PagedIndex& index, std::size_t resident) {
     if (resident != 0 && size.reached_by(2 * resident, session.queue->resident_bytes())) return;
-    PageBuilder page{size};
-    index.scan(0, [&](const QueueEntry& entry) { return page.add(entry); });
-    rows.insert(rows.end(), page.rows.begin(), page.rows.end());
+    all.limit = {all.rows.size() + size.messages, all.bytes + size.bytes};
+    index.scan(0, [&](const QueueEntry& entry) { return all.add(entry); });
   });
-  if (!rows.empty()) request(session, PagePurpose::deliver, std::move(rows));
+  if (!all.rows.empty()) request(session, PagePurpose::deliver, std::move(all));
 }
 
 bool SessionJournal::load_all(Session& session) {
@@ -137,7 +179,7 @@ bool SessionJournal::load_all(Session& session) {
   session.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
     index.scan(0, [&](const QueueEntry& entry) { return page.add(entry); });
   });
-  request(session, PagePurpose::deliver, std::move(page.rows));
+  request(session, PagePurpose::deliver, std::move(page));
   return false;
 }
 
@@ -158,13 +200,12 @@ bool SessionJournal::read_for_group(Session& session, std::string_view group, Pa
         [&](const QueueEntry& entry) { return entry.group != group || page.add(entry); });
   });
   if (page.rows.empty()) return false;
-  if (!session.journal->reading) request(session, PagePurpose::redispatch, std::move(page.rows));
+  if (!session.journal->reading) request(session, PagePurpose::redispatch, std::move(page));
   return true;
 }
 
 void SessionJournal::read_rows(const Session& session, std::vector<RowNumber> rows, RowsRead done) {
-  request(session.journal->number, {}, PagePurpose::inspect, std::move(rows));
-  wanted_pages_.back().ticket = ++last_ticket_;
+  request({session.journal->number, {}, PagePurpose::inspect, {}, {}, ++last_ticket_}, {{}, std::move(rows)});
   inspections_[last_ticket_] = std::move(done);
 }
 
@@ -199,15 +240,27 @@ void SessionJournal::read_stream(Session& session) {
   state.recent.clear();
   stream.requested = true;
   if (!page.rows.empty()) stream.last_row = page.rows.back();
-  request(session, PagePurpose::stream, std::move(page.rows));
+  request(session, PagePurpose::stream, std::move(page));
 }
 
 // ---------------------------------------------------------------- answers
 
-SessionJournal::PageResult SessionJournal::page_in(const QueuePage& page, Now now) {
+std::vector<StoredMessage> SessionJournal::decode(const QueuePage& page) {
   std::vector<StoredMessage> messages;
-  for (std::size_t i = 0; i < page.rows.size(); ++i)
-    messages.push_back(stored_message(page.values[i], page.session, page.rows[i]));
+  for (std::size_t i = 0; i < page.rows.size(); ++i) {
+    auto& [outgoing, exclusive] =
+        messages.emplace_back(stored_message(page.values[i], page.session, page.rows[i]));
+    // A large message is worth the lookup even if only other rows can have it.
+    if (page.purpose == PagePurpose::deliver && outgoing.message &&
+        (!exclusive || SharedMessages::is_large(*outgoing.message)))
+      outgoing.message = shared_.intern(std::move(outgoing.message));
+  }
+  return messages;
+}
+
+SessionJournal::PageResult SessionJournal::page_in(const QueuePage& page, Now now) {
+  requests_.finish(page);
+  std::vector<StoredMessage> messages = decode(page);
   if (page.purpose == PagePurpose::salvage) return {nullptr, finish_salvage(messages)};
   if (page.purpose == PagePurpose::inspect) {
     due_.emplace_back(
@@ -308,7 +361,7 @@ void SessionJournal::release_abandoned() {
         release(MessageRow::of(entry), false);
       }
     }
-    if (!page.rows.empty()) request(first.session, {}, PagePurpose::salvage, std::move(page.rows));
+    if (!page.rows.empty()) request({first.session, {}, PagePurpose::salvage}, std::move(page));
     if (first.index.empty()) abandoned_.pop_front();
     urgent_ = true;
   }

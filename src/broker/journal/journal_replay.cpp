@@ -171,7 +171,9 @@ bool JournalReplay::load_message(RowNumber row, ByteReader& r) {
   const auto message = mqtt::Message::decode(r.rest(), clock_ahead_);
   if (!message) return false;
   if (ungiven_.size() == ungiven_max || receivers_.size() >= ungiven_max) give_messages();
-  ungiven_.push_back({row, *message});
+  // Each delivery of a retained message has a row of its own.
+  const bool may_repeat = !replica_ && SharedMessages::is_large(**message);
+  ungiven_.push_back({row, may_repeat ? shared_.intern(*message) : *message});
   for (; !receivers.at_end(); ++ungiven_.back().receivers) {
     JournalReceiver receiver;
     if (!read_receiver(receivers, receiver)) return false;

@@ -18,6 +18,7 @@
 #include "base/time.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "broker/journal/message_readers.hpp"
+#include "broker/journal/shared_messages.hpp"
 #include "broker/session/session_attributes.hpp"
 
 namespace meshmq::broker {
@@ -148,6 +149,7 @@ class JournalReplay {
   std::size_t deferred_ = 0;
   boost::unordered_flat_map<RowNumber, std::unique_ptr<Loading>> sessions_;
   boost::unordered_flat_map<std::string_view, Loading*, StringHash> by_client_;  ///< keys borrow from them
+  SharedMessages shared_;
   std::vector<Ungiven> ungiven_;
   std::vector<JournalReceiver> receivers_;
   std::unordered_set<std::uint64_t> qos2_record_ids_;

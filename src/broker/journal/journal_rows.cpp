@@ -21,6 +21,14 @@ constexpr unsigned bit_if(bool set, unsigned bit) {
   return set ? bit : 0;
 }
 
+/// Advances to the receiver `session`, or to the end.
+void skip_to_receiver(ByteReader& receivers, RowNumber session) {
+  for (ByteReader r = receivers; !r.at_end() && r.ok() && r.varint() != session; receivers = r) {
+    if ((r.u8() & receiver_group) != 0) (void)r.bytes16();
+    for (std::uint64_t ids = r.varint(); ids > 0 && r.ok(); --ids) (void)r.u32();
+  }
+}
+
 /// In ascending order.
 std::vector<RowNumber> unfinished_below(const Session& session, RowNumber end) {
   const Ring<MessageRow>& open = session.journal->open;
@@ -182,13 +190,11 @@ StoredMessage stored_message(std::string_view value, RowNumber session, RowNumbe
   ByteReader r(value);
   const bool known = r.u8() == journal_row_version;
   ByteReader receivers(r.bytes32());
-  for (bool first = true; known && !receivers.at_end(); first = false) {
-    JournalReceiver receiver;
-    if (!read_receiver(receivers, receiver)) break;
-    if (receiver.session != session) continue;
+  const bool first = ByteReader(receivers).varint() == session;
+  skip_to_receiver(receivers, session);
+  if (JournalReceiver receiver; known && read_receiver(receivers, receiver)) {
     stored = {std::move(receiver.outgoing), first && receivers.at_end()};
     stored.outgoing.message = mqtt::Message::decode(r.rest()).value_or(mqtt::MessagePtr());
-    break;
   }
   stored.outgoing.row = row;
   return stored;

@@ -65,6 +65,8 @@ struct JournalBatch {
   std::size_t message_bytes = 0;  ///< of the new messages
   std::size_t spared = 0;         ///< messages that were acknowledged before they were written
   std::size_t sessions = 0;       ///< durable ones of the worker
+  std::size_t delayed_reads = 0;  ///< pages that had to wait for memory or for other reads
+  bool deferrable = false;        ///< it may wait for node.store_commit_delay
 };
 
 enum class PagePurpose : std::uint8_t {
@@ -84,6 +86,7 @@ struct QueuePage {
   /// One for each row. The empty ones are read from the disk, and stay empty if it has no such row.
   std::vector<std::string> values{};
   std::uint64_t ticket = 0;  ///< for PagePurpose::inspect
+  std::size_t bytes = 0;     ///< of the answer, roughly
 };
 
 struct LongQueues {
@@ -124,6 +127,10 @@ struct JournalReceiver {
 };
 void write_receiver(std::string& out, RowNumber session, const Outgoing& outgoing, bool provisional);
 [[nodiscard]] bool read_receiver(ByteReader& r, JournalReceiver& receiver);
+/// Each receiver reads the whole row, so a broadcast is split. That writes at most twice the bytes.
+inline bool is_row_full(std::string_view receivers, const mqtt::Message& message) {
+  return receivers.size() >= 1024 && receivers.size() >= message.footprint();
+}
 std::string message_value(std::string_view receivers, const mqtt::Message& message);
 struct StoredMessage {
   Outgoing outgoing;

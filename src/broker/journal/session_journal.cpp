@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "broker/journal/journal_replay.hpp"
 #include "broker/session/session_attributes.hpp"
 
 namespace meshmq::broker {
@@ -26,7 +27,7 @@ std::optional<MessageRow> remove_open(Ring<MessageRow>& open, RowNumber row) {
 }  // namespace
 
 void SessionJournal::begin(RowNumber first, std::uint16_t step) {
-  next_row_ = first;
+  next_row_ = first_unbatched_ = first;
   step_ = step;
   next_.number = 1;
 }
@@ -44,7 +45,7 @@ void SessionJournal::open(Session& session, RowNumber number) {
   add_inflight(session);
   if (!session.queue) return;
   session.queue->assign_rows([&](Outgoing& outgoing) {
-    outgoing.message = arrived_.intern(outgoing.message);
+    outgoing.message = shared_.intern(outgoing.message);
     return add(session, outgoing, Placement::resident);
   });
   if (!session.online) page_out(session);
@@ -54,7 +55,7 @@ void SessionJournal::add_inflight(Session& session) {
   change_head(session);
   for (InflightEntry* entry : session.inflight.in_order()) {
     if (!entry->outgoing.message) continue;
-    entry->outgoing.message = arrived_.intern(entry->outgoing.message);
+    entry->outgoing.message = shared_.intern(entry->outgoing.message);
     queue(session, entry->outgoing);
   }
   if (!session.inflight.empty() || session.awaiting_rel.size() != 0) change_window(session, Urgency::urgent);
@@ -79,6 +80,7 @@ void SessionJournal::close(Session& session) {
   erase(RowKind::head, state->number);
   erase(RowKind::window, state->number);
   sessions_.erase(state->number);
+  awaiting_memory_.erase(state->number);
 }
 
 void SessionJournal::list(JournalState& state, Urgency urgency) {
@@ -99,9 +101,15 @@ void SessionJournal::change_head(Session& session) {
 }
 
 void SessionJournal::change_window(Session& session, Urgency urgency) {
-  if (!session.journal || session.journal->staged) return;
-  session.journal->window_changed = true;
-  list(*session.journal, urgency);
+  if (!session.journal) return;
+  if (urgency == Urgency::lazy) hurry_windows();
+  list_window(*session.journal, urgency);
+}
+
+void SessionJournal::list_window(JournalState& state, Urgency urgency) {
+  if (state.staged) return;
+  state.window_changed = true;
+  list(state, urgency);
 }
 
 void SessionJournal::write_subscription(RowNumber session, std::string_view filter, std::uint32_t options) {
@@ -147,7 +155,9 @@ RowNumber SessionJournal::write(RowKind kind, std::string value) {
 
 RowNumber SessionJournal::add_receiver(JournalState& state, const Outgoing& outgoing, Placement placement) {
   // A second copy for the same session needs a row of its own.
-  const bool joins = joinable_ > state.last_row && unwritten_.back().message.get() == outgoing.message.get();
+  const bool joins = joinable_ > state.last_row &&
+                     unwritten_.back().message.get() == outgoing.message.get() &&
+                     !is_row_full(unwritten_.back().receivers, *outgoing.message);
   if (!joins) {
     unwritten_.push_back({next_row(), next_.number, outgoing.message});
   } else if (only_reader_ != nullptr && !only_reader_->open.empty()) {
@@ -177,7 +187,9 @@ RowNumber SessionJournal::add_arriving(Session& session, const Outgoing& outgoin
   // A queue is replayed in the order of its rows, which may precede the session's own number.
   JoinableRows::Row* row = arrived_.find(message, state.last_row == state.number ? 0 : state.last_row);
   if (row == nullptr) {
-    if (arrived_.bytes() >= joinable_pages_max * config_.paging.bulk.bytes)
+    // A session that follows starts at the front of its queue, and could not join the rest of a long one.
+    const std::size_t queued = state.staged ? session.queue->bytes() : 0;
+    if (std::max(arrived_.bytes(), queued) >= joinable_pages_max * config_.paging.bulk.bytes)
       return add_receiver(state, outgoing, placement);
     row = &arrived_.open(next_row(), outgoing.message);
   }
@@ -188,6 +200,18 @@ RowNumber SessionJournal::add_arriving(Session& session, const Outgoing& outgoin
   // A publisher waits for the next batch, even if an earlier one has the row.
   if (outgoing.qos != mqtt::QoS::at_most_once) wait_for_original_commit();
   return state.last_row = row->number;
+}
+
+void SessionJournal::schedule_message(const Session& session, const Outgoing& outgoing, RowNumber row,
+                                      bool urgent) {
+  owe(row);
+  if (!urgent && session.journal->prompt && session.online) {
+    unhurried_ = row;
+  } else if (!urgent && outgoing.message->occasional() && session.moving != Moving::arriving) {
+    deferrable_ = true;
+  } else {
+    urgent_ = true;
+  }
 }
 
 RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placement placement) {
@@ -204,10 +228,7 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placem
   urgent_ = urgent_ || state.staged;
   if (outgoing.qos == mqtt::QoS::at_most_once) return row;
   const bool once = outgoing.qos == mqtt::QoS::exactly_once;
-  const bool unhurried = !once && !provisional && state.prompt && session.online;
-  if (unhurried) unhurried_ = row;
-  urgent_ = urgent_ || !unhurried;
-  if (std::exchange(last_owed_, row) != row) ++owed_rows_;
+  schedule_message(session, outgoing, row, once || provisional);
   // Hints are replayed to a session that moves while a member is down, or soon after.
   const bool troubled = now_.mono + dedup_retention / 2 < forgets_at_;
   const bool may_come_again =
@@ -224,12 +245,16 @@ void SessionJournal::note_sent(Session& session, InflightEntry& entry) {
   if (entry.outgoing.row <= session.journal->provisional_max && entry.outgoing.qos == mqtt::QoS::exactly_once)
     write_dedup_id(*session.journal, entry.outgoing.message->id());
   // [MQTT-4.3.3-2] The client detects a duplicate by its packet id, which must survive a crash.
-  change_window(session, entry.outgoing.qos == mqtt::QoS::exactly_once ? Urgency::awaited : Urgency::lazy);
+  if (entry.outgoing.qos == mqtt::QoS::exactly_once) return change_window(session, Urgency::awaited);
+  list_window(*session.journal, Urgency::lazy);
+  if (entry.outgoing.row < first_unbatched_ || ++unrecorded_ids_ >= JournalReplay::skipped_ids / 2)
+    hurry_windows();
 }
 
 void SessionJournal::finish(Session& session, RowNumber row, bool acknowledged) {
-  change_window(session, Urgency::lazy);
   JournalState& state = *session.journal;
+  list_window(state, Urgency::lazy);
+  if (row < first_unbatched_) hurry_windows();
   const std::optional<MessageRow> message = remove_open(state.open, row);
   if (!message) return;
   mark_finished(session, row, message->exclusive && row != joinable_);
@@ -287,15 +312,30 @@ void SessionJournal::release(MessageRow message, bool acknowledged) {
 // ---------------------------------------------------------------- waiting
 
 void SessionJournal::wait(Waiter waiter) {
-  urgent_ = urgent_ || unhurried_ != 0;
+  const bool has_deferred = std::max(written_, last_urgent_) + 1 < next_.number;
+  urgent_ = urgent_ || unhurried_ != 0 || deferrable_ || has_deferred;
   if (!urgent_ && written_ + 1 >= next_.number) return due_.push_back(std::move(waiter));
   waiters_.emplace_back(urgent_ ? next_.number : next_.number - 1, std::move(waiter));
 }
 
 void SessionJournal::wait_for_message(Waiter waiter) {
-  Unwritten* stored = owed_rows_ == 1 ? find_unwritten(last_owed_) : nullptr;
-  if (stored == nullptr || stored->readers == 0) return wait(std::move(waiter));
-  stored->waiter = std::move(waiter);
+  const auto can_notify = [](const Unwritten* stored) {
+    return stored != nullptr && stored->readers != 0 && !stored->waiter;
+  };
+  if (owed_rows_.size() > 1) {
+    const auto all = std::make_shared<std::pair<std::size_t, Waiter>>(owed_rows_.size(), std::move(waiter));
+    waiter = [all](Now now) {
+      if (--all->first == 0) all->second(now);
+    };
+  }
+  if (owed_rows_.empty()) return wait(std::move(waiter));
+  for (const RowNumber row : owed_rows_) {
+    if (Unwritten* stored = find_unwritten(row); can_notify(stored)) {
+      stored->waiter = waiter;
+    } else {
+      wait(waiter);
+    }
+  }
 }
 
 void SessionJournal::defer(Session& session, const FramePtr& frame, mqtt::PacketId packet_id) {
@@ -363,6 +403,7 @@ void SessionJournal::write_messages() {
     if (stored.readers > 1) next_.readers.emplace_back(stored.row, stored.readers);
   }
   arrived_.write(next_);
+  if (next_.message_bytes != 0 && !lazy_sessions_.empty()) hurry_windows();
   if (!next_dedup_ids_.empty())
     next_.dedup_row = write(RowKind::dedup, new_row_value() + std::exchange(next_dedup_ids_, {}));
 }
@@ -370,10 +411,13 @@ void SessionJournal::write_messages() {
 JournalBatch SessionJournal::take_batch(Now now) {
   write_sessions();
   write_messages();
-  urgent_ = false;
+  next_.deferrable = !urgent_ && unhurried_ == 0 && next_.number - written_ <= deferred_batches_max;
+  if (!next_.deferrable) last_urgent_ = next_.number;
+  urgent_ = deferrable_ = false;
+  first_unbatched_ = next_row_;
   unhurried_ = 0;
   unhurried_since_.clear();
-  under_way_since_ = now.mono;
+  if (written_ + 1 == next_.number) under_way_since_ = now.mono;
   JournalBatch batch = std::exchange(next_, {});
   batch.sessions = sessions_.size();
   next_.number = batch.number + 1;
@@ -382,6 +426,8 @@ JournalBatch SessionJournal::take_batch(Now now) {
 
 JournalBatch SessionJournal::take_last_batch(Now now) {
   for (GivenBack& message : given_back_) message.arrived = now.mono;
+  hurry_windows();
+  urgent_ = true;
   tick(now);
   return take_batch(now);
 }
@@ -390,6 +436,7 @@ void SessionJournal::confirm(BatchNumber batch) {
   MESHMQ_ASSERT(batch == written_ + 1 && batch < next_.number, "batches are confirmed once each, in order");
   written_ = batch;
   stuck_ = false;
+  under_way_since_ = now_.mono;
   for (; !unwritten_.empty() && unwritten_.front().batch <= batch; unwritten_.pop_front()) {
     if (unwritten_.front().waiter) due_.push_back(std::move(unwritten_.front().waiter));
   }
@@ -403,6 +450,11 @@ void SessionJournal::tick(Now now) {
   now_ = now;
   expire_dedup_ids(now);
   arrived_.expire(written_, now.mono);
+  shared_.tick(now.mono);
+  requests_.tick(now.mono);
+  owed_rows_.clear();
+  // On whole seconds, so that all workers share the fsync.
+  if (std::chrono::floor<std::chrono::seconds>(now.mono) > ticked_at_) hurry_windows();
   // A pause of the process does not count against the disk.
   if (now.mono - std::exchange(ticked_at_, now.mono) > disk_timeout / 2) under_way_since_ = now.mono;
   if (held_until_ == UINT64_MAX) under_way_since_ = now.mono;
@@ -412,17 +464,27 @@ void SessionJournal::tick(Now now) {
     if (Session* session = find(given_back_.front().session))
       finish(*session, given_back_.front().row, false);
   }
-  for (const RowNumber number : std::exchange(lazy_sessions_, {})) {
-    Session* session = find(number);
-    if (session == nullptr) continue;
-    session->journal->listed_lazy = false;
-    if (session->journal->window_changed) list(*session->journal, Urgency::urgent);
-  }
   // Memory stays bounded by the queues even while the disk accepts no writes.
   joinable_ = 0;
   std::erase_if(unwritten_, [](const Unwritten& stored) { return stored.readers == 0; });
+  flush_lazy_changes();
+}
+
+void SessionJournal::flush_lazy_changes() {
   const bool messages = !unwritten_.empty() && unwritten_.back().batch == next_.number;
-  urgent_ = urgent_ || messages || !next_.rows.empty() || !next_.released.empty();
+  if (!messages) unhurried_ = 0;
+  deferrable_ = deferrable_ || messages || !next_.rows.empty() || !next_.released.empty();
+  if (!std::exchange(windows_due_, false) && !deferrable_) return;
+  unrecorded_ids_ = 0;
+  for (const RowNumber number : std::exchange(lazy_sessions_, {})) {
+    Session* session = find(number);
+    if (session == nullptr) continue;
+    JournalState& state = *session->journal;
+    state.listed_lazy = false;
+    if (!state.window_changed || std::exchange(state.listed_urgent, true)) continue;
+    urgent_sessions_.push_back(number);
+    deferrable_ = true;
+  }
 }
 
 }  // namespace meshmq::broker

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -16,7 +17,9 @@
 #include "base/time.hpp"
 #include "broker/journal/joinable_rows.hpp"
 #include "broker/journal/journal_rows.hpp"
+#include "broker/journal/page_requests.hpp"
 #include "broker/journal/sessions_by_number.hpp"
+#include "broker/journal/shared_messages.hpp"
 #include "broker/session/session.hpp"
 
 namespace meshmq::broker {
@@ -28,9 +31,10 @@ enum class Urgency : std::uint8_t {
   awaited,  ///< before any further packet goes to the session's client
 };
 
-/// Group commit: one batch is in progress while changes collect for the next. A message is one row for all
-/// its readers, and is not written if they acknowledge it before its batch starts. The methods do nothing for
-/// an in-memory session. Rationale: ADR 15. Thread rule: one owner.
+/// Group commit: one urgent batch is in progress while changes collect for the next. Deferrable batches may
+/// precede it, and collect in the node's writer. A message is one row for many readers, and is not written if
+/// they acknowledge it before its batch starts. The methods do nothing for an in-memory session. Rationale:
+/// ADR 15. Thread rule: one owner.
 class SessionJournal {
  public:
   /// Waiters are called by run_waiters() only, never from within another method.
@@ -39,6 +43,8 @@ class SessionJournal {
   static constexpr Duration disk_timeout = std::chrono::seconds(5);
   /// A message for prompt readers delays its batch this long, since their PUBACKs may save the write.
   static constexpr Duration reader_wait{5};
+  /// This many deferrable batches are worth their fsync: the next one is urgent.
+  static constexpr BatchNumber deferred_batches_max = 64;
   /// Message ids are kept until all members have been up this long; by then nothing is resent.
   static constexpr Duration dedup_retention = std::chrono::seconds(30);
 
@@ -112,7 +118,9 @@ class SessionJournal {
   // --- duplicates from a crashed node or a former owner: journal_dedup.cpp
   bool is_repetition(const Session& session, const Outgoing& outgoing);
   /// The first copy of the message that is being dispatched may not be committed yet.
-  void wait_for_original_commit() { owed_rows_ += begun() ? 2 : 0; }
+  void wait_for_original_commit() {
+    if (begun()) owe(0);
+  }
   /// Moves Arrival::inherited into the deduplication window.
   void inherit(Session& session);
   /// All members have been running, and the disk writing, for about `dedup_retention`.
@@ -147,8 +155,10 @@ class SessionJournal {
   /// See BacklogTransfer.
   void open_staged(Session& staged);
   void adopt_staged(Session& staged, Session& session);
-  bool wants_pages() const { return !wanted_pages_.empty(); }
-  std::vector<QueuePage> take_wanted_pages() { return std::exchange(wanted_pages_, {}); }
+  /// The node is above node.memory_mark: see Paging::low_memory_bytes.
+  void set_low_memory(bool low);
+  bool wants_pages() const { return requests_.can_start(); }
+  std::vector<QueuePage> take_wanted_pages();
   struct PageResult {
     Session* session = nullptr;          ///< nullptr: it has ended
     std::vector<Outgoing> redispatch{};  ///< for other members of their groups
@@ -169,15 +179,15 @@ class SessionJournal {
   void erase(RowKind kind, RowNumber row) { next_.rows.push_back({row_key(kind, row)}); }
 
   // --- waiting
-  /// Until all changes that are urgent now are committed.
+  /// Until all changes so far are committed, except lazy ones. It ends the commit delay.
   void wait(Waiter waiter);
   /// A message is about to be dispatched.
   void begin_message() {
     joinable_ = 0;
-    owed_rows_ = 0;
+    owed_rows_.clear();
   }
   /// A session has accepted it at QoS 1 or 2 since begin_message().
-  bool owes_message() const { return owed_rows_ != 0; }
+  bool owes_message() const { return !owed_rows_.empty(); }
   /// Until that message is committed, or acknowledged by all its readers.
   void wait_for_message(Waiter waiter);
   /// Only if Session::defers_packets().
@@ -190,14 +200,18 @@ class SessionJournal {
   // --- the disk
   bool batch_is_due(Now now) {
     now_ = now;
-    return written_ + 1 == next_.number && (urgent_ || (!unwritten_.empty() && readers_are_late()));
+    return written_ >= last_urgent_ &&
+           (urgent_ || (!unwritten_.empty() && readers_are_late()) || deferrable_) && begun();
   }
   JournalBatch take_batch(Now now);
   /// This batch is committed.
   void confirm(BatchNumber batch);
   BatchNumber written() const { return written_; }
-  /// Lazy changes become urgent.
+  /// Lazy changes start a deferrable batch.
   void tick(Now now);
+  /// The next tick takes all window rows. Otherwise they wait up to a second, as long as they record only
+  /// QoS 1 messages that were never written: losing those redelivers nothing.
+  void hurry_windows() { windows_due_ = true; }
   /// All remaining changes, even if a batch is in progress.
   JournalBatch take_last_batch(Now now);
 
@@ -223,12 +237,19 @@ class SessionJournal {
     RowNumber salvage_from = 0;
     PagedIndex index;
   };
+  struct PageBuilder;
   enum class Placement : std::uint8_t { resident, provisional, paged };
 
   RowNumber next_row() { return std::exchange(next_row_, next_row_ + step_); }
   Session* find(RowNumber number) const;
   Unwritten* find_unwritten(RowNumber row);
   void list(JournalState& state, Urgency urgency);
+  void list_window(JournalState& state, Urgency urgency);
+  void flush_lazy_changes();
+  void owe(RowNumber row) {
+    if (owed_rows_.empty() || owed_rows_.back() != row) owed_rows_.push_back(row);
+  }
+  void schedule_message(const Session& session, const Outgoing& outgoing, RowNumber row, bool urgent);
   RowNumber add(Session& session, const Outgoing& outgoing, Placement placement);
   RowNumber add_receiver(JournalState& state, const Outgoing& outgoing, Placement placement);
   RowNumber add_arriving(Session& session, const Outgoing& outgoing, Placement placement);
@@ -248,8 +269,10 @@ class SessionJournal {
   QueueEntry entry_of(const Session& session, const Outgoing& outgoing) const;
   bool pages_out(const Session& session, std::uint16_t priority) const;
   void enqueue_durable(Session& session, Outgoing&& outgoing, std::uint16_t priority);
-  void request(RowNumber session, std::string client_id, PagePurpose purpose, std::vector<RowNumber> rows);
-  void request(Session& session, PagePurpose purpose, std::vector<RowNumber> rows);
+  void request(QueuePage page, PageBuilder rows);
+  void request(Session& session, PagePurpose purpose, PageBuilder rows);
+  bool waits_for_memory(const Session& session);
+  std::vector<StoredMessage> decode(const QueuePage& page);
   std::size_t drop_lost(Session& session, const std::vector<StoredMessage>& messages);
   void make_resident(Session& session, std::vector<StoredMessage>& messages);
   std::vector<Outgoing> take_for_group(Session& session, std::vector<StoredMessage>& messages, Now now);
@@ -262,15 +285,17 @@ class SessionJournal {
   SessionsByNumber sessions_;
   std::vector<RowNumber> urgent_sessions_;
   std::vector<RowNumber> lazy_sessions_;
+  bool windows_due_ = false;
+  std::size_t unrecorded_ids_ = 0;  ///< packet ids assigned since the lazy windows were last taken
   std::vector<RowNumber> deferring_;
 
   std::deque<Unwritten> unwritten_;      ///< by row
   RowNumber joinable_ = 0;               ///< the last of them, as long as more receivers may join it
   JournalState* only_reader_ = nullptr;  ///< of that row, until a second one joins
   JoinableRows arrived_;
-  std::size_t owed_rows_ = 0;
-  RowNumber last_owed_ = 0;
-  std::string next_dedup_ids_;  ///< ids of the next batch's messages of QoS 2
+  SharedMessages shared_;
+  std::vector<RowNumber> owed_rows_;  ///< since begin_message(); 0 stands for an unknown row
+  std::string next_dedup_ids_;        ///< ids of the next batch's messages of QoS 2
 
   std::size_t remembered_ = 0;  ///< ids, of all sessions
   std::vector<RowNumber> remembering_;
@@ -280,7 +305,9 @@ class SessionJournal {
   TimePoint forgets_at_{};
 
   std::deque<GivenBack> given_back_;
-  std::vector<QueuePage> wanted_pages_;
+  PageRequests requests_{config_.paging.reading_bytes / config_.worker_count};
+  bool low_memory_ = false;
+  std::set<RowNumber> awaiting_memory_;                      ///< sessions
   std::unordered_map<std::uint64_t, RowsRead> inspections_;  ///< by QueuePage::ticket
   std::uint64_t last_ticket_ = 0;
   std::deque<Abandoned> abandoned_;
@@ -292,6 +319,9 @@ class SessionJournal {
   Now now_;  ///< of the last iteration of the event loop
   JournalBatch next_;
   bool urgent_ = false;
+  bool deferrable_ = false;  ///< the next batch is due, but need not end the commit delay
+  BatchNumber last_urgent_ = 0;
+  RowNumber first_unbatched_ = 0;
   BatchNumber written_ = 0;
   TimePoint under_way_since_{};
   TimePoint ticked_at_{};

@@ -25,6 +25,7 @@ class Journal : public ::testing::Test {
   /// The disk takes all changes so far, lazy ones too.
   void write() {
     SessionJournal& journal = h->broker.journal();
+    journal.hurry_windows();
     journal.tick(h->now);
     const JournalBatch batch = journal.take_batch(h->now);
     for (const JournalBatch::Row& row : batch.rows) {

@@ -40,6 +40,8 @@ inline constexpr std::uint64_t feature_attributes = 8;
 inline constexpr std::uint64_t feature_backlog = 32;
 /// The frame FreeSpace.
 inline constexpr std::uint64_t feature_free_space = 1U << 14;
+/// Forwarded messages may be marked as occasional.
+inline constexpr std::uint64_t feature_occasional = feature_free_space;
 /// Duplicates are recognized by the id of the message alone, whatever its Subscription Identifiers.
 inline constexpr std::uint64_t feature_message_ids = feature_free_space;
 /// A primary keeps its replica on a stopping node if no other node can take it.

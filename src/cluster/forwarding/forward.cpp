@@ -10,14 +10,16 @@ void ForwardSender::push_unnumbered(const mqtt::MessagePtr& message, std::string
 
 void ForwardSender::push_numbered(ForwardToken token, Now now, const mqtt::MessagePtr& message,
                                   std::string picks) {
-  if (ready_) add_to_batch(true, message, picks);
+  if (message && !message->occasional()) busy_until_ = now.mono + silence_;
+  if (ready_) add_to_batch(true, message, picks, silence_ != Duration(0) && busy_until_ <= now.mono);
   ++next_seq_;
   unacknowledged_.push_back({message, std::move(picks), token, now.mono});
   queued_bytes_ += unacknowledged_.back().size();
 }
 
-void ForwardSender::add_to_batch(bool numbered, const mqtt::MessagePtr& message, std::string_view picks) {
-  batch_.add(numbered, message.get(), picks);
+void ForwardSender::add_to_batch(bool numbered, const mqtt::MessagePtr& message, std::string_view picks,
+                                 bool marks) {
+  batch_.add(numbered, message.get(), picks, marks);
   if (batch_.size() < frame_bytes) return;
   queued_bytes_ += batch_.size();
   full_batches_.push_back(std::exchange(batch_, {}));

@@ -40,6 +40,10 @@ class ForwardSender {
   /// Appends a message that must arrive.
   void push_numbered(ForwardToken token, Now now, const mqtt::MessagePtr& message, std::string picks = {});
 
+  /// Acknowledgements are cumulative, so a delayed commit holds up all later messages. Occasional ones are
+  /// therefore marked only after this long without another numbered message; 0: never.
+  void mark_occasional_after(Duration silence) { silence_ = silence; }
+
   /// The link is open: returns the frame to send first. Nothing else may be sent before welcome().
   std::string link_up(WallMillis sent_at = 0);
   void link_down();
@@ -103,11 +107,14 @@ class ForwardSender {
   }
 
  private:
-  void add_to_batch(bool numbered, const mqtt::MessagePtr& message, std::string_view picks);
+  void add_to_batch(bool numbered, const mqtt::MessagePtr& message, std::string_view picks,
+                    bool marks = false);
   void pop_oldest();
 
   ForwardHello hello_;
   Duration keep_;
+  Duration silence_{};
+  TimePoint busy_until_{};
   bool ready_ = false;
   std::deque<ForwardBatch> full_batches_;
   ForwardBatch batch_;                 ///< the batch being filled; batches are built only for a ready link

@@ -85,7 +85,7 @@ std::size_t ForwardBatch::size_of(const mqtt::Message* message, std::string_view
   return message_header + picks.size() + (message != nullptr ? message->encoded_size() : 0);
 }
 
-void ForwardBatch::add(bool numbered, const mqtt::Message* message, std::string_view picks) {
+void ForwardBatch::add(bool numbered, const mqtt::Message* message, std::string_view picks, bool marks) {
   const std::size_t size = size_of(message, picks);
   const bool large = message != nullptr && message->payload().size() >= mqtt::Message::large_payload_bytes;
   const std::size_t skipped = size_ == 0 ? batch_header : 0;
@@ -97,7 +97,7 @@ void ForwardBatch::add(bool numbered, const mqtt::Message* message, std::string_
   *to++ = static_cast<char>((numbered ? message_numbered : 0) | (picks.empty() ? 0 : message_shared));
   to = put_bytes(put_integer<4>(to, size - message_header), picks);
   if (message == nullptr) return;
-  to = message->encode_head(to);
+  to = message->encode_head(to, marks);
   if (large) {
     large_.push_back({encoded_.bytes().size(), mqtt::MessagePtr(message)});
   } else {

@@ -50,7 +50,8 @@ class ForwardBatch {
   static std::size_t size_of(const mqtt::Message* message, std::string_view picks);
 
   /// `picks`: the encoded picks for shared groups. Without a message, only the number is used up.
-  void add(bool numbered, const mqtt::Message* message, std::string_view picks);
+  /// `marks`: an occasional message is sent as such.
+  void add(bool numbered, const mqtt::Message* message, std::string_view picks, bool marks = false);
   std::size_t size() const { return size_; }
   std::uint64_t numbered() const { return numbered_; }
   /// The frame of a batch that is not empty; borrowed until clear().

@@ -125,7 +125,7 @@ constexpr Key node_table[] = {
     {"node.store_sync_interval", Type::duration_ms, restart, "100ms",
      "Interval between fsyncs with node.store_sync = interval", store<&Store::sync_interval>, positive_ms},
     {"node.store_commit_delay", Type::duration_or_integer, restart, "5ms",
-     "Longest time that retained messages of occasional publishers wait to share an fsync; 0ms: no wait",
+     "How long QoS 1 and retained messages of occasional publishers wait to share an fsync; 0ms: no wait",
      node<&N::store_commit_delay>, Range{0, 100}},
     {"node.workers",
      Type::integer,

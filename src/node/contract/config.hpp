@@ -83,6 +83,8 @@ struct Config {
 
   std::string partition_handling = "keep_serving";  ///< cluster.partition_handling
   bool pauses_minority() const { return partition_handling == "pause_minority"; }
+  /// A publisher that has been silent this long loses at most a tenth of its rate to the commit delay.
+  Duration occasional_after() const { return 10 * store_commit_delay; }
 
   Duration connack_wait = std::chrono::seconds(1);  ///< cluster.connack_wait
   Duration suback_wait = std::chrono::seconds(5);   ///< cluster.suback_wait

@@ -310,6 +310,7 @@ struct PeerUp {
   Slot slot;
   std::string node;
   std::uint64_t incarnation = 0;
+  bool knows_occasional = false;  ///< see mqtt::MessageParts::occasional
 };
 /// A member is unreachable. Unacknowledged forwards are retained for a bounded time.
 struct PeerDown {

@@ -60,6 +60,7 @@ void ForwardLinks::peer_up(const PeerUp& peer, Now now) {
   out->buffered_until = out->sender.last_number();
   out->keeps_no_more = false;
   out->pressure = {};
+  out->sender.mark_occasional_after(peer.knows_occasional ? config_.occasional_after() : Duration(0));
   out->pause = Duration(0);
   if (!out->connected && !out->dialing) dial(*out, now);
 }

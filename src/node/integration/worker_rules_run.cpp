@@ -212,13 +212,16 @@ Result<void> WorkerRules::enqueue(const Active& active, const rule::CompiledActi
   broker::write_lane_name(
       lane_, action.resource,
       static_cast<std::uint16_t>(notes.order.value_or(hash_bytes(step.key)) % action.lanes));
+  const bool occasional =
+      step.event != nullptr && step.event->message != nullptr && step.event->message->occasional();
   return add_output(mqtt::Message::make({.topic = lane_,
                                          .payload = renderer_.payload(),
                                          .properties = renderer_.properties(),
                                          .publisher = step.key,
                                          .qos = mqtt::min_qos(*qos, mqtt::QoS::at_least_once),
                                          .created_at = now_.wall,
-                                         .id = input.id}));
+                                         .id = input.id,
+                                         .occasional = occasional}));
 }
 
 Result<void> WorkerRules::republish(const Active& active, const rule::CompiledAction& action,

@@ -65,6 +65,23 @@ TEST_F(CommitDelayTest, AFailingDiskAsksForNoEarlyTurns) {
   EXPECT_EQ(committed_at(2005), 1U);
 }
 
+TEST_F(CommitDelayTest, TheFirstDeadlineHoldsForAllChanges) {
+  writer.defer_after(urgent("a") - 1, at(2020));
+  writer.defer_after(urgent("b") - 1, at(2030));
+  EXPECT_EQ(committed_at(2019), 0U);
+  EXPECT_EQ(committed_at(2020), 2U);
+}
+
+TEST_F(CommitDelayTest, ALaterDeadlineDoesNotDelayWhatIsUrgent) {
+  writer.defer_after(urgent("a") - 1, at(2020));
+  writer.hurry();
+  writer.defer_after(urgent("b") - 1, at(2020));
+  EXPECT_EQ(committed_at(2000), 2U);
+  urgent("c");
+  writer.defer_after(urgent("d") - 1, at(2020));
+  EXPECT_EQ(committed_at(2000), 2U);
+}
+
 TEST_F(CommitDelayTest, OnlyPublishersThatWereSilentAreOccasional) {
   EXPECT_TRUE(pace.note("a", at(1000)));
   EXPECT_TRUE(pace.note("b", at(1001)));

@@ -1,5 +1,6 @@
 #include "node/tables/store_writer.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/hash.hpp"
@@ -27,6 +28,16 @@ std::uint64_t StoreWriter::put(StoreArea area, std::string_view key, std::option
 
 void StoreWriter::defer(std::uint64_t change) {
   if (change == not_urgent_ + 1 && change - durable_ < deferred_max) not_urgent_ = change;
+}
+
+void StoreWriter::defer_after(std::uint64_t change, TimePoint deadline) {
+  if (change != not_urgent_) return;
+  if (change == std::max(under_way_, durable_)) delay_ends_ = deadline;
+  not_urgent_ = last_;
+}
+
+void StoreWriter::hurry() {
+  delay_ends_ = {};
 }
 
 std::optional<TimePoint> StoreWriter::deferred_until() const {

@@ -38,6 +38,10 @@ class StoreWriter {
   /// Marks the change that was just made as not urgent. A batch of such changes follows the previous batch
   /// only after the commit delay, so that they share an fsync.
   void defer(std::uint64_t change);
+  /// Lets the changes after `change` wait until `deadline`, or until that of earlier ones.
+  void defer_after(std::uint64_t change, TimePoint deadline);
+  /// Ends the wait of deferred changes, as any other change does.
+  void hurry();
   /// When end_of_turn() must be called again for deferred changes, if there are any.
   std::optional<TimePoint> deferred_until() const;
 

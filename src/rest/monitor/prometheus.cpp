@@ -119,6 +119,8 @@ void add_durable_sessions(Exposition& page, const node::ControlStats& stats) {
       "meshmq_session_store_spared_total",
       "Messages not written to the session store because all subscribers had already acknowledged them",
       stats.messages_spared);
+  page.counter("meshmq_session_store_reads_delayed_total",
+               "Reads of queued messages that waited for other reads or for memory", stats.reads_delayed);
   page.histogram("meshmq_session_keeping_seconds",
                  "Time to commit a batch of session changes to the disk and the replicas",
                  stats.commit_latency);

@@ -23,6 +23,14 @@ PacketType ack_type(QoS qos) {
   return qos == QoS::at_least_once ? PacketType::puback : PacketType::pubrec;
 }
 
+/// Records a QoS 1 message. The first one is not occasional, because a device may be waiting to go back to
+/// sleep. A pause that wraps the clock around only forgoes one delay.
+bool note_occasional(Channel& channel, Duration silence, TimePoint now) {
+  const auto ms = static_cast<std::uint16_t>(now.time_since_epoch().count());
+  const std::uint16_t last = std::exchange(channel.published_ms, ms);
+  return Duration(static_cast<std::uint16_t>(ms - last)) >= silence && last != 0 && silence != Duration(0);
+}
+
 /// Excludes the topic: a retransmission may spell it out where the original used an alias.
 std::uint32_t fingerprint_of(const mqtt::Publish& packet) {
   return static_cast<std::uint32_t>(hash_bytes(packet.payload)) | 1U;
@@ -100,6 +108,8 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   const std::uint64_t id = keeps_id      ? hooked->kept.id
                            : qos2_record ? world_.next_qos2_record_id()
                                          : world_.next_message_id();
+  const bool occasional =
+      packet.qos == QoS::at_least_once && note_occasional(channel, world_.config.occasional_after, now.mono);
   const mqtt::MessagePtr message =
       mqtt::Message::make({.topic = target.topic,
                            .payload = payload,
@@ -110,7 +120,8 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
                            .expiry_s = packet.expiry_s,
                            .created_at = now.wall,
                            .id = id,
-                           .sequenced = keeps_id ? hooked->kept.sequenced : !qos2_record});
+                           .sequenced = keeps_id ? hooked->kept.sequenced : !qos2_record,
+                           .occasional = occasional});
   const PublishToken token = awaited ? tokens_.next() : PublishToken();
   if (world_.observation.watching()) note_received(session, *message, packet);
   if (world_.allowance.published_bytes != SIZE_MAX) [[unlikely]]

@@ -326,12 +326,7 @@ ReasonCode Subscribing::add(Session& session, const mqtt::Subscription& wanted, 
     return refuse_more(session, pending);
 
   const SubscriptionOptions chosen = options(session, wanted, subscription_id);
-  if (session.journal) {
-    // Devices resubscribe on every connection; that causes no write.
-    const SubscriptionOptions* known = options_of(session, std::string(filter));
-    if (known == nullptr || known->packed() != chosen.packed())
-      world_.journal.subscribe(session, filter, chosen.packed());
-  }
+  if (session.journal) store_if_changed(session, filter, options_of(session, std::string(filter)), chosen);
   const auto [list, is_new, add_route] = world_.subscriptions.subscribe(session, filter, chosen, token);
   if (is_new) {
     session.subscribed_at = world_.dispatcher.recent().end();
@@ -370,7 +365,7 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
     return join_exclusively(session, std::move(name), wanted, subscription_id, pending, filters);
   }
   const SubscriptionOptions chosen = options(session, wanted, subscription_id);
-  world_.journal.subscribe(session, name, chosen.packed());
+  store_if_changed(session, name, world_.groups.options_of(session, name), chosen);
   const auto [group, is_new] = world_.groups.join(session, name, chosen);
   if (is_new) world_.node.router.share(name, group.weight());
   // [MQTT5 4.8.2] Retained messages are not sent. SUBACK waits for the cluster like any other.
@@ -453,6 +448,12 @@ void Subscribing::finish(Pending& pending, std::vector<std::vector<mqtt::Message
     if (!pending.accepted[i].retained) continue;
     send_retained(*channel->session, pending.accepted[i].filter, retained[i], pending.since, now);
   }
+}
+
+void Subscribing::store_if_changed(Session& session, std::string_view filter,
+                                   const SubscriptionOptions* known, SubscriptionOptions chosen) {
+  if (known == nullptr || known->packed() != chosen.packed())
+    world_.journal.subscribe(session, filter, chosen.packed());
 }
 
 const SubscriptionOptions* Subscribing::options_of(Session& session, const std::string& filter) {

@@ -128,8 +128,9 @@ void Subscribing::release_if_unused(std::string_view client_id, std::string_view
 
 void Subscribing::join_granted(Session& session, Accepted& accepted) {
   const PendingClaim& pending_claim = *accepted.pending_claim;
+  store_if_changed(session, accepted.filter, world_.groups.options_of(session, accepted.filter),
+                   pending_claim.options);
   const auto [group, is_new] = world_.groups.join(session, accepted.filter, pending_claim.options);
-  world_.journal.subscribe(session, accepted.filter, pending_claim.options.packed());
   if (is_new) world_.node.router.share(accepted.filter, group.weight());
   for_each_claim(session.client_id, accepted.filter, [](PendingClaim& other) { other.had = true; });
   // [MQTT-3.3.1-9], [MQTT-3.3.1-10], [MQTT-3.3.1-11]

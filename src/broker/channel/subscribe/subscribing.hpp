@@ -144,6 +144,9 @@ class Subscribing {
   /// False: the client has no such claim.
   bool give_up_claims(std::string_view client_id, std::string_view name);
   const SubscriptionOptions* options_of(Session& session, const std::string& filter);
+  /// Devices subscribe again on every connection, which writes nothing. `known`: the options so far, if any.
+  void store_if_changed(Session& session, std::string_view filter, const SubscriptionOptions* known,
+                        SubscriptionOptions chosen);
   /// The filter as the broker stores it: rewritten, and below the mountpoint.
   std::optional<ShortView> real_filter(const Session& session, std::string_view filter);
   /// The same for the name of a group; empty if its filter is too long.

@@ -163,9 +163,20 @@ void JournalStore::write_head(broker::JournalBatch::Head& head) {
   writer_.write(StoreArea::journal, row_key(RowKind::head, head.session), std::move(head.value));
 }
 
+/// `after`: the writer's last change before this batch.
+void JournalStore::schedule(const broker::JournalBatch& changes, std::uint64_t after, Now now) {
+  // On a quiet node, no other message is likely to share the fsync.
+  const bool alone = changes.message_bytes != 0 &&
+                     std::exchange(last_message_at_, now.mono) + config_.occasional_after() <= now.mono;
+  if (!changes.deferrable || alone || config_.store_commit_delay == Duration(0)) return writer_.hurry();
+  // The clock is rounded down, so the delay counts from its next step.
+  writer_.defer_after(after, now.mono + Duration(1) + config_.store_commit_delay);
+}
+
 void JournalStore::handle(JournalChanges& m, Now now) {
   broker::JournalBatch& changes = *m.batch;
   Batch batch{m.worker, changes.number, now.mono};
+  const std::uint64_t before = writer_.last();
   for (broker::JournalBatch::Row& row : changes.rows) {
     row.value ? writer_.write(StoreArea::journal, row.key, std::move(*row.value))
               : writer_.erase(StoreArea::journal, row.key);
@@ -178,6 +189,7 @@ void JournalStore::handle(JournalChanges& m, Now now) {
   for (const auto& [message, readers] : changes.joined) readers_.add(message, readers);
   message_bytes_ += changes.message_bytes;
   spared_ += changes.spared;
+  delayed_reads_ += changes.delayed_reads;
   for (const broker::MessageRow message : changes.released) {
     if (!readers_.release(message.row)) continue;
     erase(RowKind::message, message.row);
@@ -186,6 +198,7 @@ void JournalStore::handle(JournalChanges& m, Now now) {
   if (changes.dedup_row != 0) remember_dedup_ids(changes.dedup_row, changes.dedup_count, now);
   sizes_[m.worker.value] = changes.sessions;
   if (changes.sessions != 0) enable_worker_acks(true);
+  schedule(changes, before, now);
   batch.change = writer_.last();
   batches_.push_back(std::move(batch));
 }

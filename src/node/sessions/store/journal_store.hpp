@@ -73,6 +73,7 @@ class JournalStore final : public ControlPart, private StorePort {
   std::size_t size() const;
   std::size_t message_bytes() const { return message_bytes_; }
   std::uint64_t spared_messages() const { return spared_; }
+  std::uint64_t delayed_reads() const { return delayed_reads_; }
   /// Ids that were erased early: see DedupLimits::stored_ids.
   std::uint64_t dedup_overflow() const { return dedup_overflow_; }
   const Histogram& commit_latency() const { return commit_latency_; }
@@ -101,6 +102,7 @@ class JournalStore final : public ControlPart, private StorePort {
   void distrust(broker::ReplayedSession& replayed) const;
   void restore(std::vector<broker::ReplayedSession> sessions, Duration grace);
   void erase_garbage();
+  void schedule(const broker::JournalBatch& changes, std::uint64_t after, Now now);
   void write_head(broker::JournalBatch::Head& head);
   void erase(broker::RowKind kind, broker::RowNumber row);
   void remember_dedup_ids(broker::RowNumber row, std::size_t ids, Now now);
@@ -120,6 +122,8 @@ class JournalStore final : public ControlPart, private StorePort {
   std::uint64_t last_barrier_ = 0;
   std::size_t message_bytes_ = 0;
   std::uint64_t spared_ = 0;
+  std::uint64_t delayed_reads_ = 0;
+  TimePoint last_message_at_{};
   Histogram commit_latency_;
   std::unique_ptr<broker::JournalReplay> replay_ = std::make_unique<broker::JournalReplay>(config_.broker);
   bool readable_ = true;
