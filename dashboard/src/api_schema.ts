@@ -703,6 +703,7 @@ export interface components {
             oldest_age_ms: number;
             full: boolean;
             dead_letters?: number;
+            parked?: components["schemas"]["ParkedKeys"];
             written: number;
             retried: number;
             rejected: number;
@@ -723,6 +724,17 @@ export interface components {
             error: string;
             record: unknown;
         };
+        ParkedKeys: {
+            keys: number;
+            messages: number;
+            listed: components["schemas"]["ParkedKey"][];
+        };
+        ParkedKey: {
+            key: string;
+            messages: number;
+            attempts: number;
+            error: string;
+        };
         SinkDeadLetterCount: {
             count: number;
         };
@@ -735,6 +747,7 @@ export interface components {
             oldest_age_ms: number;
             full: boolean;
             dead_letters?: number;
+            parked?: components["schemas"]["ParkedKeys"];
             written: number;
             retried: number;
             rejected: number;
@@ -868,6 +881,7 @@ export interface components {
             dispatch_strategy?: string;
             limits?: components["schemas"]["V5QueueLimits"];
             overflow?: string;
+            dead_letter_overflow?: string;
             redispatch_interval?: string | number;
             ack_timeout?: string | number;
             max_deliveries?: number;
@@ -887,6 +901,7 @@ export interface components {
             oldest_age_ms: number;
             full: boolean;
             dead_letters: number;
+            parked?: components["schemas"]["ParkedKeys"];
             acked: number;
             redelivered: number;
             dropped: number;

@@ -14,6 +14,7 @@ type Narrow<
 export type Alarm = Schemas["Alarm"];
 export type AuditEntry = Schemas["AuditEntry"];
 export type Backlog = Schemas["V5Backlog"];
+export type ParkedKeys = Schemas["ParkedKeys"];
 export type Queue = Narrow<"V5Queue", { name: string; topic_filter: string }>;
 export type Ban = Schemas["Ban"];
 export type Client = Schemas["Client"];

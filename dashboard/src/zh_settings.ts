@@ -53,7 +53,8 @@ export const zhSettings: Record<string, string> = {
     "API 消息没有 clientid 时，规则和钩子看到的发送者；EMQX 5 使用 http_api",
   "Send a rebirth request to a Sparkplug edge node whose metrics a rule cannot resolve":
     "规则无法解析 Sparkplug 边缘节点的指标时，向其发送 Rebirth 请求",
-  "Maximum total size of the Sparkplug births that the cluster stores": "集群存储的 Sparkplug Birth 消息的总大小上限",
+  "Maximum total size of the Sparkplug births that the cluster stores":
+    "集群存储的 Sparkplug Birth 消息的总大小上限",
   "CA certificates (PEM) for verifying the hook server; if unset, the system trust store is used":
     "用于验证钩子服务器的 CA 证书（PEM）；未设置时使用系统信任库",
   "Client certificate (PEM) that the node presents to the hook server":
@@ -239,6 +240,8 @@ export const zhSettings: Record<string, string> = {
   "Size at which this queue is full, or infinity; 4GB if unset": "此队列的容量上限，或 infinity；默认为 4GB",
   "Whether this queue refuses publishers or drops its oldest messages when it is full; refuse if unset":
     "此队列已满时拒绝发布者还是丢弃最早的消息；默认为 refuse",
+  "Whether failed messages stay in this queue or replace its oldest dead letters when those are at their limit; drop_oldest if unset":
+    "死信达到上限时，失败的消息留在此队列中还是替换最早的死信；默认为 drop_oldest",
   "QoS of this automatic subscription; 0 if unset": "自动订阅的 QoS，未设置时为 0",
   "No Local option of this automatic subscription; 1: the client does not receive its own messages":
     "1：不接收客户端自己发布的消息",

@@ -6,6 +6,7 @@
 #include "broker/channel/connect/session_life.hpp"
 #include "broker/channel/world.hpp"
 #include "broker/contract/lane_name.hpp"
+#include "broker/queues/lane_reader.hpp"
 #include "broker/transfer/arrival_buffer.hpp"
 
 namespace meshmq::broker {
@@ -16,7 +17,7 @@ const Config& Lanes::zone(bool down) {
 }
 
 bool Lanes::in_use() const {
-  return in_use_ || (world_.queues && !world_.queues->all().empty());
+  return in_use_ || (world_.queues && !world_.queues->empty());
 }
 
 void Lanes::open(const std::string& lane, Now now) {
@@ -96,12 +97,14 @@ bool Lanes::take_changed() {
 }
 
 std::optional<Lanes::Backlog> Lanes::backlog(std::string_view lane) const {
-  const Session* session = world_.sessions.find(lane);
+  Session* session = world_.sessions.find(lane);
   if (session == nullptr) return std::nullopt;
-  if (!session->has_waiting()) return Backlog{session->inflight.size()};
+  if (!session->queue) return Backlog{session->inflight.size()};
+  const LaneReader reader = reader_of(*session);
   const Outgoing* next = session->queue->peek();
   return Backlog{session->inflight.size() + session->queue->size(), session->queue->bytes(),
-                 next == nullptr ? 0 : next->message->created_at()};
+                 reader.oldest_with(next == nullptr ? 0 : next->message->created_at()),
+                 session->queue->parked_size() + reader.parked_in_window()};
 }
 
 void Lanes::set_down(std::string_view lane, bool down) {
@@ -117,36 +120,74 @@ std::vector<mqtt::MessagePtr> Lanes::in_flight(std::string_view lane) const {
   return records;
 }
 
-/// A queue that is being copied or merged must stay as it is.
-static bool is_takeable_lane(const Session* session) {
-  return session != nullptr && !(session->journal && (session->journal->stream || session->journal->pinned));
+LaneReader Lanes::reader_of(Session& session) const {
+  return {world_, session, {key_of_, window_max}};
 }
 
-std::vector<mqtt::MessagePtr> Lanes::take(std::string_view lane, PageSize size, Now now) {
-  const Session* session = world_.sessions.find(lane);
-  return is_takeable_lane(session) && !session->inflight.empty() ? in_flight(lane)
-                                                                 : take_more(lane, size, now);
-}
-
-std::vector<mqtt::MessagePtr> Lanes::take_more(std::string_view lane, PageSize size, Now now) {
-  std::vector<mqtt::MessagePtr> records;
+LentRecords Lanes::take(std::string_view lane, PageSize size, bool retries, Now now) {
   Session* session = world_.sessions.find(lane);
-  if (!is_takeable_lane(session) || !session->has_waiting() || session->inflight.size() >= window_max)
-    return records;
-  session->inflight.set_window(window_max);
-  size.messages = std::min({size.messages, batch_max, window_max - session->inflight.size()});
-  for (std::size_t bytes = 0; session->queue->peek() != nullptr && !size.reached_by(records.size(), bytes);) {
-    Outgoing next = session->queue->pop();
-    bytes += next.message->footprint();
-    records.push_back(next.message);
-    if (next.qos == mqtt::QoS::at_most_once) {
-      world_.journal.acknowledge(*session, next);
-    } else {
-      world_.journal.send(*session, session->inflight.add(std::move(next), now.mono));
-    }
+  if (session == nullptr) return {};
+  const LaneReader reader = reader_of(*session);
+  if (reader.is_frozen() || session->inflight.size() <= reader.parked_in_window())
+    return take_more(lane, size, retries, now);
+  resume_all(lane);
+  return {in_flight(lane)};
+}
+
+LentRecords Lanes::take_more(std::string_view lane, PageSize size, bool retries, Now now) {
+  LentRecords lent;
+  Session* session = world_.sessions.find(lane);
+  if (session == nullptr) return lent;
+  LaneReader reader = reader_of(*session);
+  size.messages = std::min(size.messages, batch_max);
+  for (std::size_t bytes = 0; !size.reached_by(lent.records.size(), bytes);) {
+    std::optional<LaneReader::Taken> next = reader.next(retries ? now.mono : TimePoint{}, now);
+    if (!next) break;
+    bytes += next->message->footprint();
+    lent.records.push_back(std::move(next->message));
+    if (next->attempts.deliveries == 0) continue;
+    lent.attempts.resize(lent.records.size());
+    lent.attempts.back() = next->attempts;
   }
-  if (session->has_paged()) world_.journal.read_ahead(*session);
-  return records;
+  reader.read_ahead();
+  return lent;
+}
+
+void Lanes::park(std::string_view lane, std::span<const ParkRequest> requests, Now now) {
+  Session* session = world_.sessions.find(lane);
+  if (session == nullptr) return;
+  LaneReader reader = reader_of(*session);
+  std::multimap<std::uint64_t, InflightEntry*> window;
+  for (InflightEntry* entry : session->inflight.in_order())
+    window.emplace(entry->outgoing.message->id(), entry);
+  for (const ParkRequest& request : requests) {
+    for (std::size_t i = request.records.size(); i-- > 0;) {
+      if (const auto found = window.extract(request.records[i]->id()))
+        reader.park(*found.mapped(), request.key, i == 0 ? request.attempts : Attempts());
+    }
+    reader.parked_keys().describe(request.key, request.shown);
+    if (request.delay) reader.parked_keys().delay(request.key, now.mono + *request.delay);
+  }
+}
+
+void Lanes::resume(std::string_view lane, std::span<const mqtt::MessagePtr> records) {
+  Session* session = world_.sessions.find(lane);
+  ParkedKeys* keys = session == nullptr ? nullptr : reader_of(*session).find_parked_keys();
+  if (keys == nullptr) return;
+  for (const mqtt::MessagePtr& record : records) keys->resume(key_of_(*record));
+}
+
+void Lanes::resume_all(std::string_view lane) {
+  Session* session = world_.sessions.find(lane);
+  ParkedKeys* keys = session == nullptr ? nullptr : reader_of(*session).find_parked_keys();
+  if (keys == nullptr) return;
+  keys->forget(ParkedKeys::Where::in_window);
+  keys->resume_all();
+}
+
+ParkedSummary Lanes::parked(std::string_view lane) const {
+  Session* session = world_.sessions.find(lane);
+  return session == nullptr ? ParkedSummary() : reader_of(*session).summary();
 }
 
 void Lanes::finish(std::string_view lane, std::span<const mqtt::MessagePtr> records) {

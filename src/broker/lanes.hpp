@@ -12,12 +12,14 @@
 #include "base/time.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/paging.hpp"
+#include "broker/contract/parking.hpp"
 #include "broker/contract/ports.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::broker {
 
 class ArrivalBuffer;
+class LaneReader;
 class SessionLife;
 struct Session;
 struct World;
@@ -34,6 +36,7 @@ class Lanes {
     std::size_t records = 0;  ///< including those in flight
     std::size_t bytes = 0;    ///< of the queue alone
     WallMillis next_at = 0;   ///< when the first record of the queue was made; 0: unknown
+    std::size_t parked = 0;
   };
 
   Lanes(World& world, SessionLife& life, ArrivalBuffer& arrivals)
@@ -42,6 +45,7 @@ class Lanes {
   /// Whether the cluster has a sink or a queue. Lanes are durable even if no zone is.
   bool in_use() const;
   void set_in_use(bool used) { in_use_ = used; }
+  void set_ordering(OrderingKey (*key_of)(const mqtt::Message&)) { key_of_ = key_of; }
 
   /// Creates the lane, unless the cluster has it: then it moves here, as for a client's CONNECT.
   void open(const std::string& lane, Now now);
@@ -63,21 +67,29 @@ class Lanes {
 
   /// The records that were taken and are not finished, oldest first.
   std::vector<mqtt::MessagePtr> in_flight(std::string_view lane) const;
-  /// The next batch: the records that are still in flight or, if there are none, the front of the queue.
-  std::vector<mqtt::MessagePtr> take(std::string_view lane, PageSize size, Now now);
-  /// Adds the front of the queue to the records in flight, and returns it.
-  std::vector<mqtt::MessagePtr> take_more(std::string_view lane, PageSize size, Now now);
+  /// For a reader that has no records: those still in flight or, if there are none, as take_more().
+  LentRecords take(std::string_view lane, PageSize size, bool retries, Now now);
+  /// Adds the next records to those in flight. `retries`: also of parked keys whose delay has ended.
+  LentRecords take_more(std::string_view lane, PageSize size, bool retries, Now now);
+  void park(std::string_view lane, std::span<const ParkRequest> requests, Now now);
+  /// These records no longer hold up their keys.
+  void resume(std::string_view lane, std::span<const mqtt::MessagePtr> records);
+  /// For a reader that has given up its records.
+  void resume_all(std::string_view lane);
+  ParkedSummary parked(std::string_view lane) const;
   /// Erases those of the records that are in flight.
   void finish(std::string_view lane, std::span<const mqtt::MessagePtr> records);
 
  private:
   void create(const std::string& lane, SessionToken token, Now now);
   const Config& zone(bool down);
+  LaneReader reader_of(Session& session) const;
 
   World& world_;
   SessionLife& life_;
   ArrivalBuffer& arrivals_;
   bool in_use_ = false;
+  OrderingKey (*key_of_)(const mqtt::Message&) = nullptr;
   std::map<SessionToken, std::string> claims_;
   /// The upper half of the tokens; Connecting uses the lower.
   SessionToken last_token_{Token{1} << 63};

@@ -68,7 +68,8 @@ inline constexpr std::string_view bson_true = "\xFFtrue";
 ///   Kafka                      topic, key, value, timestamp, then the name and value of each header
 ///   MongoDB                    collection, the document as JSON, the default for its _id
 struct Write {
-  enum class State : std::uint8_t { pending, written, rejected };
+  /// See rule::Outcome.
+  enum class State : std::uint8_t { pending, written, rejected, overloaded, unavailable };
 
   std::string_view statement{};
   std::span<const std::optional<std::string_view>> values{};
@@ -76,10 +77,11 @@ struct Write {
   WallMillis created_at = 0;
   std::size_t index = 0;  ///< for the caller
   State state = State::pending;
-  std::string error{};  ///< why it was rejected
+  std::string error{};  ///< why it was not written
 
-  void reject(std::string why) {
-    state = State::rejected;
+  void reject(std::string why) { fail_as(State::rejected, std::move(why)); }
+  void fail_as(State how, std::string why) {
+    state = how;
     error = std::move(why);
   }
 };
@@ -88,6 +90,9 @@ struct Write {
 inline constexpr Errc deadlock = Errc::limit_exceeded;
 /// The error of Connection::write_rows() on a replica. The next connection tries the other servers first.
 inline constexpr Errc read_only = Errc::already_exists;
+
+/// The error of a write in which some row needs what is locked or down. The connection can still be used.
+inline constexpr Errc partly_down = Errc::not_found;
 
 /// A TCP connection, with TLS if the options ask for it.
 class Stream {
@@ -104,6 +109,8 @@ struct ServerHints {
   std::atomic<std::size_t> first = 0;  ///< the index of the server to try first
   /// A pooler may end a connection that begins a transaction block.
   std::atomic<std::chrono::steady_clock::time_point> no_transaction_blocks_until{};
+
+  std::mutex inquiry;  ///< held during Connection::keep_waiting(), which may open a connection
 
   std::mutex mutex;  ///< guards what follows
   /// The replica set that the configured server belongs to.
@@ -173,6 +180,8 @@ class Connection {
   }
   /// After a deadlock: the next write waits for those of other nodes, if the server can arrange that.
   virtual void serialize_next_write() {}
+  /// Whether the next writes are likely to meet rows that stay locked, and so should hardly wait for locks.
+  void expect_locks(bool expected) { expects_locks_ = expected; }
   /// Has the server check a statement of a sink without running it.
   virtual Result<void> check(std::string_view /*statement*/) { return {}; }
   /// One round trip that changes nothing.
@@ -186,6 +195,7 @@ class Connection {
   /// runs would store it twice, so the driver cancels it or asks the server about it, through `side`. Returns
   /// whether an outcome is still to be expected. Under Network::watch(), it runs on that thread.
   virtual bool keep_waiting(Network& /*side*/, unsigned /*round*/) const { return false; }
+  bool expects_locks() const { return expects_locks_; }
   bool is_overdue() const { return network_.time_left() == Duration(0); }
 
   /// Tries the configured servers, beginning after the last one that was read-only.
@@ -206,6 +216,7 @@ class Connection {
   const Options& options_;
   Network& network_;
   std::size_t next_server_ = 0;
+  bool expects_locks_ = false;
 };
 
 /// Changes with the text of this file and of the options (src/db/CMakeLists.txt).

@@ -40,6 +40,13 @@ Errc refusal_of(const Reply& reply) {
   return reply.is_error("READONLY") || reply.is_error("MASTERDOWN") ? read_only : Errc::refused;
 }
 
+/// The server takes no writes for now, whatever they are.
+bool is_transient(const Reply& reply) {
+  constexpr const char* codes[] = {"OOM",        "BUSY ",       "LOADING", "MISCONF",
+                                   "NOREPLICAS", "CLUSTERDOWN", "TRYAGAIN"};
+  return std::ranges::any_of(codes, [&](const char* code) { return reply.is_error(code); });
+}
+
 class RedisConnection final : public Connection {
  public:
   using Connection::Connection;
@@ -75,7 +82,15 @@ class RedisConnection final : public Connection {
       share->push_back(&row);
     }
     for (const auto& [name, part] : by_server) {
-      if (auto done = write_to(part.first, part.second); !done) return done;
+      auto done = write_to(part.first, part.second);
+      if (done) continue;
+      // The other shards may be well.
+      const bool is_shard_down = is_cluster() && done.error().code != Errc::refused;
+      for (Write* row : part.second) {
+        if (is_shard_down && row->state == Write::State::pending)
+          row->fail_as(Write::State::unavailable, name + ": " + done.error().message);
+      }
+      return done;
     }
     return {};
   }
@@ -138,6 +153,7 @@ class RedisConnection final : public Connection {
     const auto cause =
         std::find_if(replies.begin(), replies.end(), [](const Reply& one) { return one.is_error(); });
     if (cause == replies.end()) return fail(Errc::malformed, "invalid response to EXEC");
+    if (is_transient(*cause)) rows.front()->fail_as(Write::State::overloaded, cause->text);
     return fail(blames_command(*cause) ? Errc::invalid_argument : refusal_of(*cause), cause->text);
   }
 
@@ -158,8 +174,10 @@ class RedisConnection final : public Connection {
         rows[i]->state = Write::State::written;
       } else if (blames_command(*reply)) {
         rows[i]->reject(reply->text);
-      } else if (result) {
-        result = fail(refusal_of(*reply), reply->text);
+      } else {
+        if (is_transient(*reply))
+          rows[i]->fail_as(is_cluster() ? Write::State::unavailable : Write::State::overloaded, reply->text);
+        if (result) result = fail(refusal_of(*reply), reply->text);
       }
     }
     return result;

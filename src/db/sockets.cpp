@@ -201,6 +201,7 @@ bool Sockets::expects_outcome() {
   // Enough to log in to a distant server, without delaying a failover for long.
   const Duration inquiry_time = std::clamp(overtime_.timeout, Duration(3000), Duration(10'000));
   if (report_overdue_) report_overdue_();
+  const std::lock_guard one_at_a_time(hints().inquiry);
   Sockets side = *this;
   side.overtime_ = {};
   side.deadline_ = Clock::now() + inquiry_time;

@@ -48,7 +48,7 @@ class BatchWriter {
   Result<void> run(db::Connection& connection) {
     // No write begins after this time, so that a slow server's progress is committed.
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-    while (first_ < rows_.size()) {
+    while (first_ < rows_.size() && !overloaded_) {
       if (std::chrono::steady_clock::now() > end) {
         result.error = "the server is too slow for a whole batch; lower batch_size";
         break;
@@ -58,12 +58,13 @@ class BatchWriter {
       auto done = write(connection, rows);
       const bool continues = done || narrow(rows, done.error());
       settle(rows);
-      if (!continues) return done;
       if (rows.size() == 1 && rows[0].state == db::Write::State::rejected) {
         postpone_key_of(rows[0]);
       } else if (done) {
         narrowing_.succeeded();
       }
+      skip_blocked_keys();
+      if (!continues) return done;
     }
     return {};
   }
@@ -84,6 +85,7 @@ class BatchWriter {
 
   Result<void> write(db::Connection& connection, std::span<db::Write> rows) {
     if (serialized || deadlocked) connection.serialize_next_write();
+    connection.expect_locks(batch_->was_parked || has_met_locks_);
     const auto began = std::chrono::steady_clock::now();
     auto done = connection.write(rows);
     const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
@@ -95,10 +97,19 @@ class BatchWriter {
   /// Whether to continue after this error.
   bool narrow(std::span<db::Write> rows, const Error& error) {
     deadlocked = deadlocked || error.code == db::deadlock;
-    if (error.code != Errc::invalid_argument && error.code != Errc::refused) return false;
+    has_met_locks_ = has_met_locks_ || error.code == db::partly_down;
+    if (std::ranges::any_of(rows,
+                            [](const db::Write& row) { return row.state > db::Write::State::rejected; }))
+      return false;
+    if (error.code == Errc::timed_out && rows.size() == 1 && !is_settled(rows[0]))
+      report(rows_[first_++], quoted_error(error.message), rule::Outcome::unanswered);
+    if (error.code != Errc::invalid_argument && error.code != Errc::refused && error.code != db::partly_down)
+      return false;
     if (!narrowing_.refused(rows.size())) return true;
     if (error.code == Errc::invalid_argument) {
       rows[0].reject(error.message);
+    } else if (error.code == db::partly_down) {
+      rows[0].fail_as(db::Write::State::unavailable, error.message);
     } else if (batch_->may_skip(rows[0].index)) {
       report(rows_[first_++], quoted_error(error.message), rule::Outcome::failed);
     } else {
@@ -119,7 +130,23 @@ class BatchWriter {
     });
   }
 
+  std::uint64_t order_of(const db::Write& row) const { return rule::order_of(*batch_->messages[row.index]); }
+
+  void skip_blocked_keys() {
+    if (blocked_.empty()) return;
+    has_met_locks_ = true;
+    const auto is_behind = [this](const db::Write& row) {
+      const auto found = blocked_.find(order_of(row));
+      return found != blocked_.end() && found->second < row.index;
+    };
+    rows_.erase(std::remove_if(rows_.begin() + static_cast<std::ptrdiff_t>(first_), rows_.end(), is_behind),
+                rows_.end());
+    blocked_.clear();
+  }
+
   void report(const db::Write& row, std::string error, rule::Outcome outcome) {
+    if (outcome == rule::Outcome::unavailable || outcome == rule::Outcome::unanswered)
+      blocked_.emplace(order_of(row), row.index);
     reject(result, row.index, std::move(error),
            Json::object({{"statement", row.statement}, {"values", Json::array(row.values, field_as_json)}}),
            outcome);
@@ -135,6 +162,12 @@ class BatchWriter {
       result.outcomes[row.index] = rule::Outcome::written;
       if (row.state == db::Write::State::rejected)
         report(row, quoted_error(row.error), rule::Outcome::rejected);
+      if (row.state == db::Write::State::unavailable)
+        report(row, quoted_error(row.error), rule::Outcome::unavailable);
+      if (row.state != db::Write::State::overloaded) continue;
+      result.outcomes[row.index] = rule::Outcome::overloaded;
+      result.error = quoted_error(row.error);
+      overloaded_ = true;
     }
   }
 
@@ -144,6 +177,9 @@ class BatchWriter {
   std::vector<db::Write> rows_;
   std::size_t first_ = 0;  ///< the rows before it are settled
   std::optional<std::size_t> refused_alone_;
+  std::map<std::uint64_t, std::size_t> blocked_;  ///< by key, the record that its later ones must not pass
+  bool has_met_locks_ = false;
+  bool overloaded_ = false;
 };
 
 class DatabaseDestination final : public Destination {
@@ -281,6 +317,11 @@ db::Options database_options(const rule::Value& config, const rule::DatabaseKind
   options.database = config["database"].text();
   options.pool = static_cast<std::size_t>(config["pool_size"].integer());
   options.timeout = Duration(config["request_timeout"].integer());
+  return options;
+}
+
+db::Options with_inquiry_connection(db::Options options) {
+  if (options.pool > 1) --options.pool;
   return options;
 }
 

@@ -9,6 +9,9 @@ namespace meshmq::sinks {
 
 /// From a config with rule::database_params().
 db::Options database_options(const rule::Value& config, const rule::DatabaseKind& kind);
+/// For a driver that logs in again to ask about a late write: one connection of the pool is reserved for
+/// that.
+db::Options with_inquiry_connection(db::Options options);
 /// Sees each batch before it is written.
 using BatchObserver = std::function<void(const Batch&)>;
 /// `kind` must outlive the destination.

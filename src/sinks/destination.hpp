@@ -50,6 +50,7 @@ struct Batch {
   std::vector<mqtt::MessagePtr> messages{};
   std::vector<rule::Record> records{};  ///< one for each message, from which it borrows
   std::vector<bool> skippable{};        ///< see node::SinkWrite
+  bool was_parked = false;
 
   bool may_skip(std::size_t index) const { return index < skippable.size() && skippable[index]; }
 };

@@ -96,6 +96,16 @@ Duration pause_asked_by(const http::Response& response) {
   return header == response.headers.end() ? Duration(0) : retry_after(header->second, net::read_clock().wall);
 }
 
+/// For an error that does not blame a record. A 503 may be overload or an outage; either is retried.
+rule::Outcome outcome_of_failure(const Result<http::Response>& response, const HttpProtocol& protocol) {
+  using enum rule::Outcome;
+  if (!response) return response.error().code == Errc::io ? unanswered : retry;
+  if (response->status == 429 || pause_asked_by(*response) != Duration(0) ||
+      protocol.is_overloaded(*response))
+    return overloaded;
+  return response->status == 408 || response->status >= 502 ? unavailable : failed;
+}
+
 class HttpDestination final : public Destination {
  public:
   HttpDestination(const Setup& setup, std::unique_ptr<const HttpProtocol> protocol, http::Url url,
@@ -129,7 +139,8 @@ class HttpDestination final : public Destination {
     const auto job = std::make_shared<HttpJob>(
         HttpJob{std::move(batch), std::move(done), std::chrono::steady_clock::now() + batch_time_max});
     job->result.outcomes.assign(job->batch->records.size(), rule::Outcome::retry);
-    job->narrows = repeats_[job->batch->lane] >= repeats_before_narrowing || !job->batch->skippable.empty();
+    job->narrows = repeats_[job->batch->lane] >= repeats_before_narrowing || !job->batch->skippable.empty() ||
+                   job->batch->was_parked;
     std::unordered_map<std::string, HttpSequencePtr> sequences;
     std::string name;
     for (std::size_t i = 0; i < job->batch->records.size(); ++i) {
@@ -144,7 +155,7 @@ class HttpDestination final : public Destination {
       if (!shares) name.append(1, '\0').append(std::to_string(record.order.value_or(hash_bytes(record.key))));
       HttpSequencePtr& sequence = sequences[name];
       if (!sequence) {
-        sequence = waiting_.emplace_back(std::make_shared<HttpSequence>(HttpSequence{job, shares}));
+        sequence = line_of(*job).emplace_back(std::make_shared<HttpSequence>(HttpSequence{job, shares}));
         ++job->open_sequences;
       }
       sequence->records.push_back(&record);
@@ -171,11 +182,19 @@ class HttpDestination final : public Destination {
                             : client_->connect(url_, std::move(finish));
   }
 
+  std::deque<HttpSequencePtr>& line_of(const HttpJob& job) {
+    return job.batch->was_parked ? waiting_retries_ : waiting_;
+  }
+
   /// The client's own queue is not used, because the time in it would count against the timeout.
   void send_waiting() {
-    while (running_ < pool_size_ && !waiting_.empty()) {
-      const HttpSequencePtr sequence = std::move(waiting_.front());
-      waiting_.pop_front();
+    while (running_ < concurrency_) {
+      // Requests that are likely to hang again leave most connections to the others.
+      auto& line =
+          !waiting_retries_.empty() && running_retries_ <= pool_size_ / 4 ? waiting_retries_ : waiting_;
+      if (line.empty()) return;
+      const HttpSequencePtr sequence = std::move(line.front());
+      line.pop_front();
       HttpJob& job = *sequence->job;
       if (job.abandoned || std::chrono::steady_clock::now() > job.deadline) {
         if (job.result.error.empty())
@@ -205,9 +224,11 @@ class HttpDestination final : public Destination {
       return proceed(sequence, true);
     }
     ++running_;
+    if (sequence->job->batch->was_parked) ++running_retries_;
     send(std::move(request), [this, sequence, records, began = std::chrono::steady_clock::now()](
                                  const Result<http::Response>& response) {
       --running_;
+      if (sequence->job->batch->was_parked) --running_retries_;
       response ? health_.answered() : health_.unreachable(response.error().message);
       if (sequence->shares_requests && (response || response.error().code == Errc::io)) {
         const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
@@ -219,19 +240,20 @@ class HttpDestination final : public Destination {
   }
 
   void proceed(const HttpSequencePtr& sequence, bool may_continue) {
-    may_continue && sequence->first < sequence->records.size() ? waiting_.push_back(sequence)
+    may_continue && sequence->first < sequence->records.size() ? line_of(*sequence->job).push_back(sequence)
                                                                : end_sequence(*sequence->job);
   }
 
   /// As settle(), for an error that does not blame a record.
   bool settle_failure(HttpSequence& sequence, HttpProtocol::Records records,
-                      const Result<http::Response>& response) const {
+                      const Result<http::Response>& response) {
     HttpJob& job = *sequence.job;
     job.result.error = response ? status_error(*response) : response.error().message;
     if (response) job.result.pause = std::max(job.result.pause, pause_asked_by(*response));
-    if (response ? response->status == 429 || job.result.pause != Duration(0)
-                 : response.error().code != Errc::io) {
-      job.abandoned = true;
+    const rule::Outcome outcome = outcome_of_failure(response, *protocol_);
+    if (outcome == rule::Outcome::overloaded || outcome == rule::Outcome::retry) {
+      job.result.outcomes[sequence.index_of(records[0])] = outcome;
+      abandon(job, outcome == rule::Outcome::overloaded);
       return false;
     }
     if (!sequence.narrowing.refused(records.size())) {
@@ -239,14 +261,20 @@ class HttpDestination final : public Destination {
       job.repeats = true;
     } else {
       const std::size_t index = sequence.index_of(records[0]);
-      reject(job.result, index, job.result.error, protocol_->describe(*records[0]),
-             response ? rule::Outcome::failed : rule::Outcome::unanswered);
+      reject(job.result, index, job.result.error, protocol_->describe(*records[0]), outcome);
       ++sequence.first;
-      if (response && job.batch->may_skip(index)) return true;
+      const bool has_fallbacks = !records[0]->columns.empty();
+      if (response && (outcome == rule::Outcome::failed || has_fallbacks) && job.batch->may_skip(index))
+        return true;
     }
     // One failing record holds up only its own key, but a failing server is not sent the whole batch.
-    if (!response || ++job.failures >= pool_size_) job.abandoned = true;
+    if (!response || ++job.failures >= concurrency_)
+      abandon(job, outcome == rule::Outcome::unavailable && !job.batch->was_parked);
     return false;
+  }
+
+  void abandon(HttpJob& job, bool slows_down) {
+    if (!std::exchange(job.abandoned, true) && slows_down) concurrency_ = (concurrency_ + 1) / 2;
   }
 
   /// False if the rest of the sequence must be retried.
@@ -256,6 +284,7 @@ class HttpDestination final : public Destination {
     if (!response || (is_retried(*response) && !(status == 404 && protocol_->has_own_url(*records[0]))))
       return settle_failure(sequence, records, response);
     const bool written = status >= 200 && status < 300;
+    if (written) concurrency_ = std::min(concurrency_ + 1, pool_size_);
     if (written || protocol_->rejects_all(records, *response)) {
       sequence.narrowing.succeeded();
     } else if (!sequence.narrowing.refused(records.size())) {
@@ -284,13 +313,16 @@ class HttpDestination final : public Destination {
   const std::unique_ptr<PemFiles> files_;
   const std::unique_ptr<http::Client> client_;
   const std::size_t pool_size_;
+  std::size_t concurrency_ = pool_size_;  ///< less after overload
   std::set<unsigned> retry_statuses_;
   RequestSize request_size_;
   SuspectKeys suspects_;
   std::map<std::uint16_t, unsigned> repeats_;  ///< by lane, in a row
   HealthCheck health_;
   std::deque<HttpSequencePtr> waiting_;
+  std::deque<HttpSequencePtr> waiting_retries_;
   std::size_t running_ = 0;
+  std::size_t running_retries_ = 0;
   std::uint64_t last_request_ = 0;
   std::map<std::uint64_t, http::Cancel> requests_;
 };

@@ -35,6 +35,8 @@ class HttpProtocol {
   virtual bool has_own_url(const rule::Record& /*record*/) const { return false; }
   /// Whether an error is about the resource's settings, although its status would reject a record.
   virtual bool blames_settings(const http::Response& /*response*/) const { return false; }
+  /// Whether an error means overload, although its status does not say so.
+  virtual bool is_overloaded(const http::Response& /*response*/) const { return false; }
   /// Whether records may be regrouped between attempts, to send those of failing clients apart.
   virtual bool may_regroup() const { return false; }
   /// Whether an error states that each of these records is bad, and not just one of them.

@@ -49,8 +49,8 @@ void RunningSink::test(const std::string& statement, const Destination::Tested& 
 void RunningSink::write(node::SinkWriteId id, node::SinkWrite work) {
   writes_.insert(id.value);
   if (!destination_) return finish(id, {.error = state_ ? state_->second : ""});
-  const auto batch =
-      std::make_shared<Batch>(Batch{work.lane, std::move(work.records), {}, std::move(work.skippable)});
+  const auto batch = std::make_shared<Batch>(
+      Batch{work.lane, std::move(work.records), {}, std::move(work.skippable), work.was_parked});
   batch->records.resize(batch->messages.size());
   for (std::size_t i = 0; i < batch->messages.size(); ++i) {
     rule::Record& record = batch->records[i];

@@ -4,6 +4,7 @@
 
 #include "admin/commands/command.hpp"
 #include "admin/context/formats.hpp"
+#include "admin/context/parked_keys.hpp"
 #include "admin/context/row.hpp"
 #include "admin/queues/backlogs.hpp"
 #include "admin/queues/survey.hpp"
@@ -23,6 +24,7 @@ constexpr UsageLine queues_usage[] = {
     {"queues update <Name> <Field>=<Value>...", "Change settings of a queue"},
     {"queues delete <Name>", "Delete a queue, its messages and its dead letters"},
     {"queues peek <Name> [<Count> [<Page>]]", "List the messages of a queue, or of <Name>.dead"},
+    {"queues parked <Name>", "List the parked keys of a queue, with their errors"},
     {"queues purge <Name> [<Id>]", "Discard the waiting messages of a queue, or all or one of <Name>.dead"},
     {"queues requeue <Name> [<Id>]", "Return all dead letters of a queue to it, or one"},
 };
@@ -98,6 +100,14 @@ void run_backlog(Context& context, const Call& call, broker::BacklogAction actio
               queue_answer(call, action == broker::BacklogAction::peek ? backlog_lines : cleared_line));
 }
 
+void run_parked_of_queue(Context& context, const Call& call) {
+  show_queue(context, call.words[1], call.now, [call](const Result<rule::Value>& queue) {
+    if (!queue) return call.refuse(queue.error().message);
+    if ((*queue)["stats"].is_missing()) return call.refuse("no running node has this queue");
+    queue_answer(call, parked_lines)(parked_total({&(*queue)["stats"], 1}));
+  });
+}
+
 bool run_queues(Context& context, const Call& call) {
   const std::vector<std::string>& words = call.words;
   if (words.size() >= 3 && (words[0] == "create" || words[0] == "update"))
@@ -109,6 +119,8 @@ bool run_queues(Context& context, const Call& call) {
     list_queues(context, call.now, queue_answer(call, queue_lines));
   } else if (call.is("show", 1)) {
     show_queue(context, words[1], call.now, queue_answer(call, queue_details));
+  } else if (call.is("parked", 1)) {
+    run_parked_of_queue(context, call);
   } else if (call.is("delete", 1)) {
     const Result<void> deleted = delete_queue(context, words[1], call.now);
     deleted ? call.answer("ok\n", Json("ok")) : call.refuse(deleted.error().message);
@@ -124,7 +136,7 @@ bool run_queues(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command queue_rows[] = {{"queues", queues_usage, run_queues, {}, "list,show,peek"}};
+constexpr Command queue_rows[] = {{"queues", queues_usage, run_queues, {}, "list,show,peek,parked"}};
 
 }  // namespace
 

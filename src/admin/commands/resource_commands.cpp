@@ -1,6 +1,7 @@
 // `resources` and `resource-types`, as in EMQ X 4.3, and `sinks`.
 
 #include "admin/commands/rule_options.hpp"
+#include "admin/context/parked_keys.hpp"
 #include "admin/context/row.hpp"
 #include "admin/queues/backlogs.hpp"
 #include "admin/rules/operations.hpp"
@@ -31,6 +32,7 @@ constexpr UsageLine resource_types_usage[] = {
 constexpr UsageLine sinks_usage[] = {
     {"sinks list", "List the state and backlog of each resource, summed over all nodes"},
     {"sinks show <ResourceId>", "Show them for each node"},
+    {"sinks parked <ResourceId>", "List the parked keys of a sink, with their errors"},
     {"sinks discard <ResourceId>", "Erase the records that have not been delivered"},
     {"sinks dead-letters <ResourceId> [<Count> [<Page>]]",
      "List dead letters with their errors, oldest first"},
@@ -187,11 +189,17 @@ bool run_dead_letters(Context& context, const Call& call) {
 
 bool run_sinks(Context& context, const Call& call) {
   if (run_dead_letters(context, call)) return true;
-  const bool single = (call.is("show", 1) || call.is("discard", 1)) && !call.words[1].empty();
+  const bool single =
+      (call.is("show", 1) || call.is("parked", 1) || call.is("discard", 1)) && !call.words[1].empty();
   if (!single && !call.is("list", 0)) return false;
   show_sinks(
       context, single ? call.words[1] : "", call.now,
       [&context, call, single](const rule::Value& rows, const std::vector<std::string>& unanswered) {
+        if (call.words[0] == "parked" && rows.size() != 0) {
+          rule::Value parked = rule::Value::list();
+          parked.push(rows.items().front()["parked"]);
+          return answer_rows(call, parked, parked_lines, true, unanswered);
+        }
         if (call.words[0] != "discard" || rows.size() == 0)
           return answer_rows(call, rows, single ? sink_lines : sink_line, single, unanswered);
         discard_backlog(context, call.words[1], call.now, [call](const Result<std::int64_t>& count) {
@@ -206,7 +214,7 @@ constexpr SecretArguments resources_secrets[] = {{SecretArguments::Kind::definit
 constexpr Command resource_command_rows[] = {
     {"resources", resources_usage, run_resources, resources_secrets, "list,show"},
     {"resource-types", resource_types_usage, run_resource_types, {}, "list,show"},
-    {"sinks", sinks_usage, run_sinks, {}, "list,show,dead-letters"}};
+    {"sinks", sinks_usage, run_sinks, {}, "list,show,parked,dead-letters"}};
 
 }  // namespace
 

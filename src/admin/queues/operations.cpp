@@ -17,33 +17,39 @@ node::QueueDeclarations& queue_declarations(Context& context) {
   return context.control.queues().declarations();
 }
 
-/// The queues that `wanted` accepts, with their figures.
 template <class Wanted>
-void describe_queues(Context& context, Wanted wanted, Now now, const QueueDone& done) {
+std::vector<broker::QueueDefinition> queues_where(Context& context, Wanted wanted) {
   std::vector<broker::QueueDefinition> queues;
   for (const auto& [name, queue] : context.control.queues().catalog().all()) {
     if (wanted(queue)) queues.push_back(queue);
   }
+  return queues;
+}
+
+/// Adds their figures.
+void describe_queues(Context& context, const std::vector<broker::QueueDefinition>& queues, Now now,
+                     const QueueDone& done) {
   if (queues.empty()) return done(rule::Value::list());
-  survey_queue_nodes(
-      context, {"stats"}, now, [&context, queues, done](const std::vector<rule::Value>& answers) {
-        std::map<std::string, rule::Value> stats;
-        for (const rule::Value& answer : answers) {
-          for (const rule::Member& member : answer.members()) stats.emplace(member.name(), member.value);
-        }
-        rule::Value views = rule::Value::list();
-        for (const broker::QueueDefinition& queue : queues) {
-          rule::Value view = queue_view(queue);
-          view.set("configured", queue_declarations(context).is_configured(queue.name));
-          if (rule::Value& own = stats[queue.name]; own.is_object()) {
-            own.set("dead_letters",
-                    stats[queue.name + std::string(broker::dead_queue_suffix)]["messages"].integer());
-            view.set("stats", own);
-          }
-          views.push(std::move(view));
-        }
-        done(views);
-      });
+  std::vector<std::string> words{"stats"};
+  if (queues.size() == 1) words.push_back(queues.front().name);
+  survey_queue_nodes(context, words, now, [&context, queues, done](const std::vector<rule::Value>& answers) {
+    std::map<std::string, rule::Value> stats;
+    for (const rule::Value& answer : answers) {
+      for (const rule::Member& member : answer.members()) stats.emplace(member.name(), member.value);
+    }
+    rule::Value views = rule::Value::list();
+    for (const broker::QueueDefinition& queue : queues) {
+      rule::Value view = queue_view(queue);
+      view.set("configured", queue_declarations(context).is_configured(queue.name));
+      if (rule::Value& own = stats[queue.name]; own.is_object()) {
+        own.set("dead_letters",
+                stats[queue.name + std::string(broker::dead_queue_suffix)]["messages"].integer());
+        view.set("stats", own);
+      }
+      views.push(std::move(view));
+    }
+    done(views);
+  });
 }
 
 broker::ExplainStep explain_queue(const rule::Value& queue, mqtt::QoS qos) {
@@ -66,14 +72,13 @@ broker::ExplainStep explain_queue(const rule::Value& queue, mqtt::QoS qos) {
 
 void list_queues(Context& context, Now now, const QueueDone& done) {
   const auto is_declared = [](const broker::DeclaredQueue& queue) { return !queue.holds_dead_letters; };
-  describe_queues(context, is_declared, now, done);
+  describe_queues(context, queues_where(context, is_declared), now, done);
 }
 
 void show_queue(Context& context, const std::string& name, Now now, const QueueDone& done) {
-  if (const auto queue = queue_declarations(context).find(name); !queue)
-    return done(tl::unexpected<Error>(queue.error()));
-  const auto is_named = [&](const broker::DeclaredQueue& queue) { return queue.name == name; };
-  describe_queues(context, is_named, now,
+  const auto queue = queue_declarations(context).find(name);
+  if (!queue) return done(tl::unexpected<Error>(queue.error()));
+  describe_queues(context, {*queue}, now,
                   [done](const Result<rule::Value>& views) { done(views->items().front()); });
 }
 
@@ -105,11 +110,13 @@ void explain_queues(Context& context, const std::string& topic, mqtt::QoS qos, N
   const auto stores_it = [&](const broker::DeclaredQueue& queue) {
     return !queue.holds_dead_letters && topic::matches(queue.filter, topic);
   };
-  describe_queues(context, stores_it, now, [qos, done](const Result<rule::Value>& queues) {
-    std::vector<broker::ExplainStep> steps;
-    for (const rule::Value& queue : queues->items()) steps.push_back(explain_queue(queue, qos));
-    done(steps);
-  });
+  describe_queues(context, queues_where(context, stores_it), now,
+                  [qos, done](const Result<rule::Value>& queues) {
+                    std::vector<broker::ExplainStep> steps;
+                    for (const rule::Value& queue : queues->items())
+                      steps.push_back(explain_queue(queue, qos));
+                    done(steps);
+                  });
 }
 
 }  // namespace meshmq::admin

@@ -9,6 +9,24 @@
 
 namespace meshmq::admin {
 
+namespace {
+
+void ask_queue_peer(Context& context, const std::string& node, const std::vector<std::string>& words, Now now,
+                    const std::function<void(const rule::Value&)>& take) {
+  RemoteCommand command{{"queues", "local"}, {.json = true}};
+  command.words.insert(command.words.end(), words.begin(), words.end());
+  context.ask_peer(node, command, now, [=, &context](const Result<Answer>& answer) {
+    if (answer && answer->outcome == Outcome::done)
+      return take(rule::parse_json(answer->text).value_or(rule::Value()));
+    // Version 0.3 reports only all queues together.
+    if (answer && words.size() == 2 && words[0] == "stats")
+      return ask_queue_peer(context, node, {"stats"}, now, take);
+    take(rule::Value());
+  });
+}
+
+}  // namespace
+
 void survey_queue_nodes(Context& context, const std::vector<std::string>& words, Now now,
                         QueueSurveyDone done) {
   std::vector<std::string> peers = context.control.status().running_nodes;
@@ -18,14 +36,7 @@ void survey_queue_nodes(Context& context, const std::vector<std::string>& words,
     answers->push_back(answer);
     if (answers->size() == count) done(*answers);
   };
-  RemoteCommand command{{"queues", "local"}, {.json = true}};
-  command.words.insert(command.words.end(), words.begin(), words.end());
-  for (const std::string& node : peers) {
-    context.ask_peer(node, command, now, [take](const Result<Answer>& answer) {
-      const bool good = answer && answer->outcome == Outcome::done;
-      take(good ? rule::parse_json(answer->text).value_or(rule::Value()) : rule::Value());
-    });
-  }
+  for (const std::string& node : peers) ask_queue_peer(context, node, words, now, take);
   answer_queue_survey(context, words, now, take);
 }
 
@@ -42,9 +53,9 @@ void ask_queue_worker(Context& context, node::QueueRequest request, Now now,
 bool answer_queue_survey(Context& context, std::span<const std::string> words, Now now,
                          const std::function<void(const rule::Value&)>& done) {
   node::QueueControl& queues = context.control.queues();
-  if (words.size() == 1 && words[0] == "stats") {
+  if ((words.size() == 1 || words.size() == 2) && words[0] == "stats") {
     rule::Value all = rule::Value::object();
-    for (const auto& [name, stats] : queues.stats())
+    for (const auto& [name, stats] : words.size() == 1 ? queues.stats() : queues.stats(words[1]))
       all.set(name, queue_stats_view(stats, context.name, now));
     done(all);
     return true;

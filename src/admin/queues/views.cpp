@@ -1,5 +1,6 @@
 #include "admin/queues/views.hpp"
 
+#include "admin/context/parked_keys.hpp"
 #include "base/quantity.hpp"
 #include "rule/sql/json.hpp"
 #include "sasl/base64.hpp"
@@ -56,6 +57,7 @@ rule::Value queue_stats_view(const broker::QueueStats& stats, std::string_view n
                               {"consumers", stats.consumers},
                               {"oldest_age_ms", stats.oldest_age(now.wall).count()},
                               {"full", stats.full},
+                              {"parked", parked_view(stats.parked)},
                               {"acked", stats.acked},
                               {"redelivered", stats.redelivered},
                               {"dropped", stats.dropped}});

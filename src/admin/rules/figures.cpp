@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "admin/context/parked_keys.hpp"
 #include "rule/sql/json.hpp"
 
 namespace meshmq::admin {
@@ -36,6 +37,7 @@ rule::Value sink_figures(const node::SinkStatus& sink) {
                               {"oldest_age_ms", sink.oldest.count()},
                               {"full", sink.full},
                               {"dead_letters", sink.dead_letters},
+                              {"parked", parked_view(sink.parked)},
                               {"written", sink.written},
                               {"retried", sink.retried},
                               {"rejected", sink.rejected},
@@ -159,6 +161,7 @@ rule::Value sink_summary(std::string_view id, const NodeAnswers& figures) {
   for (const char* name :
        {"backlog", "backlog_bytes", "dead_letters", "written", "retried", "rejected", "dropped", "received"})
     summary.set(name, sum_of(nodes.items(), name));
+  summary.set("parked", parked_total(nodes.items()));
   constexpr std::string_view worst_first[] = {"failing", "connecting", "connected", "stopped", "undefined"};
   const auto rank = [&](const rule::Value& row) {
     return std::ranges::find(worst_first, row["state"].text());

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/contract/parking.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::broker {
@@ -22,6 +23,7 @@ struct QueueStats {
   std::uint64_t redelivered = 0;
   std::uint64_t dead = 0;
   std::uint64_t dropped = 0;
+  ParkedSummary parked{};
 
   Duration oldest_age(WallMillis now) const {
     return Duration(oldest_at == 0 || now < oldest_at ? 0 : now - oldest_at);

@@ -1,10 +1,12 @@
 #pragma once
 // The declared queues of the cluster, and the subscriptions that name them.
 
+#include <array>
 #include <map>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "broker/contract/queue_definition.hpp"
 #include "topic/shared_filter.hpp"
@@ -16,6 +18,7 @@ struct DeclaredQueue : QueueDefinition {
   std::string lane{};
   std::string partner_lane{};  ///< where its dead letters go or, for those, where they came from
   bool holds_dead_letters = false;
+  std::string successor_lane{};  ///< set if a later declaration takes over its messages
 };
 
 /// Consumers are stored as members of a shared group on the queue's filter, so that the ACL, moves and the
@@ -23,15 +26,21 @@ struct DeclaredQueue : QueueDefinition {
 /// group `$queue.NAME`.
 inline constexpr std::string_view consumer_group_prefix = "$queue.";
 
-/// Thread rule: immutable once it is shared.
+/// Copies share their unchanged shards, so changing one queue of many is cheap. Thread rule: immutable once
+/// it is shared.
 class QueueCatalog {
  public:
-  using ByName = std::map<std::string, DeclaredQueue, std::less<>>;
+  using ByName = std::map<std::string_view, const DeclaredQueue&>;
 
-  /// Adds the queue and that of its dead letters. `id` makes the names of their lanes.
-  void add(const QueueDefinition& definition, std::string_view id);
+  /// Adds the queue and that of its dead letters. `id` makes the names of their lanes. With the ID of a
+  /// `successor`, only of_lane() finds them.
+  void add(const QueueDefinition& definition, std::string_view id, std::string_view successor = {});
+  void remove(std::string_view id);
 
-  const ByName& all() const { return queues_; }
+  bool empty() const { return size_ == 0; }
+  ByName all() const;
+  /// The lanes whose queues were added, replaced or removed.
+  std::vector<std::string> changes_since(const QueueCatalog& before) const;
   const DeclaredQueue* find(std::string_view name) const;
   const DeclaredQueue* of_lane(std::string_view lane) const;
   /// The queue whose consumers form this stored group.
@@ -41,8 +50,18 @@ class QueueCatalog {
   const DeclaredQueue* named_by(const topic::SharedFilter& wanted, std::string_view mountpoint) const;
 
  private:
-  ByName queues_;
-  std::map<std::string, std::string, std::less<>> names_;  ///< by lane
+  using QueuePtr = std::shared_ptr<const DeclaredQueue>;
+  /// A key points into its value.
+  using Shard = std::map<std::string_view, QueuePtr>;
+  using Index = std::array<std::shared_ptr<const Shard>, 64>;
+
+  static const DeclaredQueue* get(const Index& index, std::string_view key);
+  /// nullptr erases.
+  static void put(Index& index, std::string_view key, const QueuePtr& queue);
+
+  Index by_name_;
+  Index by_lane_;
+  std::size_t size_ = 0;
 };
 using QueueCatalogPtr = std::shared_ptr<const QueueCatalog>;
 

@@ -96,6 +96,8 @@ Result<void> set_field(QueueDefinition& queue, std::string_view field, std::stri
   if (field == "limits.max_shard_message_count") return read_queue_limit(queue.messages_max, value);
   if (field == "limits.max_shard_message_bytes") return read_queue_limit(queue.bytes_max, value, true);
   if (field == "overflow") return read_queue_word(queue.overflow, overflow_words, value);
+  if (field == "dead_letter_overflow")
+    return read_queue_word(queue.dead_letter_overflow, overflow_words, value);
   if (field == "redispatch_interval") return read_queue_duration(queue.redispatch_interval, value, false);
   if (field == "ack_timeout") return read_queue_duration(queue.ack_timeout, value);
   if (field == "max_deliveries") return read_queue_limit(queue.deliveries_max, value);
@@ -114,16 +116,20 @@ Result<QueueDefinition> with_fields(QueueDefinition queue, const QueueFields& fi
 }
 
 QueueFields fields_of(const QueueDefinition& queue) {
-  return {{"name", queue.name},
-          {"topic_filter", queue.filter},
-          {"data_retention_period", quantity_text(queue.retention)},
-          {"dispatch_strategy", std::string(dispatch_words[static_cast<std::size_t>(queue.strategy)])},
-          {"limits.max_shard_message_count", quantity_text(queue.messages_max)},
-          {"limits.max_shard_message_bytes", quantity_text(queue.bytes_max, size_units)},
-          {"overflow", std::string(overflow_words[static_cast<std::size_t>(queue.overflow)])},
-          {"redispatch_interval", quantity_text(queue.redispatch_interval)},
-          {"ack_timeout", quantity_text(queue.ack_timeout)},
-          {"max_deliveries", std::to_string(queue.deliveries_max)}};
+  QueueFields fields{
+      {"name", queue.name},
+      {"topic_filter", queue.filter},
+      {"data_retention_period", quantity_text(queue.retention)},
+      {"dispatch_strategy", std::string(dispatch_words[static_cast<std::size_t>(queue.strategy)])},
+      {"limits.max_shard_message_count", quantity_text(queue.messages_max)},
+      {"limits.max_shard_message_bytes", quantity_text(queue.bytes_max, size_units)},
+      {"overflow", std::string(overflow_words[static_cast<std::size_t>(queue.overflow)])},
+      {"redispatch_interval", quantity_text(queue.redispatch_interval)},
+      {"ack_timeout", quantity_text(queue.ack_timeout)},
+      {"max_deliveries", std::to_string(queue.deliveries_max)}};
+  // Version 0.3 does not import a queue that has this field.
+  if (queue.dead_letter_overflow == QueueOverflow::refuse) fields["dead_letter_overflow"] = "refuse";
+  return fields;
 }
 
 }  // namespace meshmq::broker

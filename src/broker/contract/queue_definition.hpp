@@ -29,6 +29,7 @@ struct QueueDefinition {
   Duration redispatch_interval{100};
   Duration ack_timeout = std::chrono::minutes(5);
   std::uint64_t deliveries_max = 10;
+  QueueOverflow dead_letter_overflow = QueueOverflow::drop_oldest;
 
   friend bool operator==(const QueueDefinition&, const QueueDefinition&) = default;
 };

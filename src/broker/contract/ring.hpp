@@ -27,6 +27,12 @@ class Ring {
     slots_[(head_ + size_) & mask()] = std::move(value);
     ++size_;
   }
+  void push_front(T value) {
+    if (size_ == capacity_) grow();
+    head_ = (head_ + mask()) & mask();
+    slots_[head_] = std::move(value);
+    ++size_;
+  }
   T pop_front() {
     MESHMQ_ASSERT(size_ != 0, "pop from an empty ring");
     T value = std::exchange(slots_[head_], T{});

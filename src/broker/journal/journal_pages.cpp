@@ -4,6 +4,7 @@
 
 #include "broker/contract/lane_name.hpp"
 #include "broker/journal/session_journal.hpp"
+#include "broker/session/parked_keys.hpp"
 
 namespace meshmq::broker {
 
@@ -88,8 +89,18 @@ void SessionJournal::enqueue_durable(Session& session, Outgoing&& outgoing, std:
 
 void SessionJournal::page_out(Session& session) {
   if (!session.journal || !session.queue || session.journal->pinned || session.journal->staged) return;
+  page_out_beyond(session, session.journal->stream ? PageSize{} : front_of(session, config_.paging));
+}
+
+void SessionJournal::unpark_all(Session& session) {
+  if (!session.queue || session.queue->parked_size() == 0) return;
+  page_out_beyond(session, {});
+  session.queue->unpark_all();
+  session.queue->parked_keys()->forget(ParkedKeys::Where::on_disk);
+}
+
+void SessionJournal::page_out_beyond(Session& session, PageSize front) {
   JournalState& state = *session.journal;
-  const PageSize front = state.stream ? PageSize{} : front_of(session, config_.paging);
   if (!front.reached_by(session.queue->resident_size(), session.queue->resident_bytes())) return;
   std::vector<RowNumber> rows;
   session.queue->page_out(front, [&](const Outgoing& outgoing) {
@@ -161,6 +172,7 @@ void SessionJournal::read_ahead(Session& session) {
   if (low_memory_ && session.online) size.bytes = std::min(size.bytes, config_.paging.low_memory_bytes);
   PageBuilder all{size};
   session.queue->for_each_index([&](const PagedIndex& index, std::size_t resident) {
+    if (&index == session.queue->parked_index()) return;
     if (resident != 0 && size.reached_by(2 * resident, session.queue->resident_bytes())) return;
     all.limit = {all.rows.size() + size.messages, all.bytes + size.bytes};
     index.scan(0, [&](const QueueEntry& entry) { return all.add(entry); });
@@ -173,6 +185,7 @@ bool SessionJournal::load_all(Session& session) {
   JournalState& state = *session.journal;
   state.pinned = true;
   end_queue_stream(session);
+  unpark_all(session);
   if (!session.has_paged()) return true;
   if (state.reading) return false;
   PageBuilder page{{SIZE_MAX, SIZE_MAX}};

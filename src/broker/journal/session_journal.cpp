@@ -272,11 +272,30 @@ void SessionJournal::discard(Session& session, const Removed& removed, bool expe
   release(*message, false);
 }
 
+void SessionJournal::park(Session& session, const Outgoing& outgoing) {
+  joinable_ = 0;
+  (void)remove_open(session.journal->open, outgoing.row);
+  session.queue->push_parked(QueueEntry::of(outgoing));
+  change_window(session, Urgency::lazy);
+}
+
+bool SessionJournal::unpark(Session& session, const StoredMessage& stored) {
+  if (!session.queue->take_paged(stored.outgoing.row)) return false;
+  joinable_ = 0;
+  Ring<MessageRow>& open = session.journal->open;
+  open.push_front(MessageRow::of(stored.outgoing, stored.exclusive));
+  for (std::size_t at = 1; at < open.size() && open[at].row < open[at - 1].row; ++at)
+    std::swap(open[at], open[at - 1]);
+  return true;
+}
+
 /// The window row lists every unfinished message below JournalState::finished_max, so that mark must not jump
 /// over a long backlog. It need not for a row that is erased anyway, or that may come back.
 void SessionJournal::mark_finished(Session& session, RowNumber row, bool may_skip) {
   bool passes_backlog = false;
-  if (may_skip && session.has_paged()) {
+  // Behind this many parked messages, a shared row may be delivered again after a restart.
+  constexpr std::size_t listed_parked_max = 65'536;
+  if (session.has_paged() && (may_skip || session.queue->parked_size() > listed_parked_max)) {
     session.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
       passes_backlog =
           passes_backlog || (index.size() >= config_.paging.bulk.messages && index.first_row() < row);

@@ -166,6 +166,14 @@ class SessionJournal {
   };
   PageResult page_in(const QueuePage& page, Now now);
 
+  // --- parking: see LaneReader
+  /// The message has left the queue or the window, and stays on disk.
+  void park(Session& session, const Outgoing& outgoing);
+  /// Takes a parked message that read_rows() has returned. False: it is no longer there.
+  bool unpark(Session& session, const StoredMessage& stored);
+  /// Returns the parked messages to the queue, in their original order.
+  void unpark_all(Session& session);
+
   // --- inbound QoS 2 records whose client disconnected before they were routed
   void cancel_qos2_record(Session& session, RowNumber row) {
     erase(RowKind::qos2_record, row);
@@ -268,6 +276,7 @@ class SessionJournal {
 
   QueueEntry entry_of(const Session& session, const Outgoing& outgoing) const;
   bool pages_out(const Session& session, std::uint16_t priority) const;
+  void page_out_beyond(Session& session, PageSize front);
   void enqueue_durable(Session& session, Outgoing&& outgoing, std::uint16_t priority);
   void request(QueuePage page, PageBuilder rows);
   void request(Session& session, PagePurpose purpose, PageBuilder rows);

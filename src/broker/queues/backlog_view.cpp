@@ -55,17 +55,24 @@ std::size_t BacklogView::waiting() const {
 
 BacklogView::Entries BacklogView::at(std::size_t offset, std::size_t count) const {
   Entries entries;
-  for_each_in_memory([&](const BacklogEntry& entry) {
+  const auto add = [&](const BacklogEntry& entry) {
     if (offset == 0 && entries.size() < count) entries.push_back(entry);
     if (offset != 0) --offset;
-  });
-  if (!session_.queue) return entries;
-  session_.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
+  };
+  const auto add_paged = [&](const PagedIndex& index) {
     index.scan_from(offset, [&](const QueueEntry& entry) {
       if (entries.size() < count) entries.push_back({entry.row, entry.bytes});
       return entries.size() < count;
     });
     offset -= std::min(offset, index.size());
+  };
+  for (const BacklogEntry& entry : window()) add(entry);
+  if (!session_.queue) return entries;
+  const PagedIndex* parked = session_.queue->parked_index();
+  if (parked != nullptr) add_paged(*parked);
+  session_.queue->for_each([&](const Outgoing& one) { add(backlog_entry(one)); });
+  session_.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
+    if (&index != parked) add_paged(index);
   });
   return entries;
 }

@@ -9,7 +9,7 @@ namespace meshmq::broker {
 namespace {
 
 /// Leases that find no room behind the client's other traffic return to the queue after this.
-constexpr Duration unsent_lease_wait = std::chrono::seconds(5);
+constexpr Duration unsent_lease_wait{500};
 
 }  // namespace
 
@@ -26,11 +26,13 @@ void QueueConsumer::unsubscribe(Now now) {
   if (std::exchange(credit_, 0) == 0 || id_ == 0) return;
   if (sent_.empty()) return detach();
   send_credit(now);
-  pump(now);
+  return_unsent();
 }
 
 void QueueConsumer::close(LeaseOutcome outcome) {
-  detach(sent_.size() == 1 || outcome == LeaseOutcome::interrupted ? outcome : LeaseOutcome::lost);
+  if (!knows_clean_ends_ && outcome >= LeaseOutcome::left_alone)
+    outcome = outcome == LeaseOutcome::left ? LeaseOutcome::lost : LeaseOutcome::disconnected;
+  detach(outcome);
   for (const Sent& one : std::exchange(sent_, {}))
     session_.inflight.remove(*session_.inflight.find(one.packet_id));
 }
@@ -41,33 +43,72 @@ bool QueueConsumer::acknowledge(const mqtt::Ack& packet, Now now) {
   LeaseOutcome outcome = LeaseOutcome::acknowledged;
   if (mqtt::is_error(packet.reason))
     outcome = queue_name_in(group_).empty() ? LeaseOutcome::discarded : LeaseOutcome::rejected;
-  if (it->consumer == id_) send(LeaseSignal::Kind::settle, it->number, outcome);
+  settle(*it, outcome);
   sent_.erase(it);
+  --load_.held;
+  if (std::exchange(holds_isolated_, false)) end_isolation();
   ack_timer_.observe(sent_.empty() ? std::nullopt : std::optional(sent_.front().packet_id), now.mono);
   if (credit_ == 0 && sent_.empty()) detach();
   return true;
 }
 
-void QueueConsumer::pump(Now now) {
-  Delivery& delivery = context_.world.delivery;
-  for (; !unsent_.empty() && (credit_ == 0 || delivery.can_lease(session_, qos())); unsent_.pop_front()) {
-    const LeaseSignal& lease = unsent_.front();
-    unsent_since_ = now.mono;
-    if (credit_ == 0) {
-      send(LeaseSignal::Kind::settle, lease.number, LeaseOutcome::unsent);
-      continue;
-    }
-    const bool retain = options_.retain_as_published && lease.message->retain();
-    const std::optional<mqtt::PacketId> packet_id = delivery.send_leased(
-        session_, {lease.message, SubscriptionIds(options_.subscription_id), qos(), retain}, now);
-    if (packet_id.value_or(0) == 0) {
-      send(LeaseSignal::Kind::settle, lease.number,
-           packet_id ? LeaseOutcome::acknowledged : LeaseOutcome::undeliverable);
-      continue;
-    }
-    if (sent_.empty()) ack_timer_.observe(packet_id, now.mono);
-    sent_.push_back({*packet_id, id_, lease.number});
+void QueueConsumer::settle(const Sent& sent, LeaseOutcome outcome) {
+  if (outcome == LeaseOutcome::acknowledged) {
+    // The queue cannot have missed more than it has leased.
+    if (acknowledged_.size() > credit_ + sent_.size()) acknowledged_.pop_front();
+    acknowledged_.push_back(sent.message_id);
   }
+  if (sent.consumer != id_) return;
+  sent.number == 0 ? send(LeaseSignal::Kind::settle_claimed, sent.message_id, outcome)
+                   : send(LeaseSignal::Kind::settle, sent.number, outcome);
+}
+
+bool QueueConsumer::has_room() const {
+  return load_.isolating == nullptr && context_.world.delivery.can_lease(session_, qos());
+}
+
+bool QueueConsumer::take_room(const LeaseSignal& lease) {
+  if (lease.outcome != LeaseSignal::to_isolate) return has_room();
+  if (load_.isolating == nullptr) load_.isolating = this;
+  return load_.isolating == this && load_.held == 0 && context_.world.delivery.can_lease(session_, qos());
+}
+
+void QueueConsumer::end_isolation() {
+  if (load_.isolating == this && !holds_isolated_) load_.isolating = nullptr;
+}
+
+void QueueConsumer::pump(bool yields, Now now) {
+  if (paused_ && has_room()) {
+    paused_ = false;
+    has_turn_ = true;
+    send_credit(now);
+    resumed_with_ = credits_sent_;
+  }
+  for (; !yields && !unsent_.empty() && take_room(unsent_.front()); unsent_.pop_front()) {
+    deliver(unsent_.front(), now);
+    end_isolation();
+  }
+}
+
+void QueueConsumer::deliver(const LeaseSignal& lease, Now now) {
+  unsent_since_ = now.mono;
+  const bool retain = options_.retain_as_published && lease.message->retain();
+  const std::optional<mqtt::PacketId> packet_id = context_.world.delivery.send_leased(
+      session_, {lease.message, SubscriptionIds(options_.subscription_id), qos(), retain}, now);
+  const Sent sent{packet_id.value_or(0), id_, lease.number, lease.message->id()};
+  if (sent.packet_id == 0)
+    return settle(sent, packet_id ? LeaseOutcome::acknowledged : LeaseOutcome::undeliverable);
+  if (sent_.empty()) ack_timer_.observe(packet_id, now.mono);
+  sent_.push_back(sent);
+  ++load_.held;
+  holds_isolated_ = lease.outcome == LeaseSignal::to_isolate;
+}
+
+void QueueConsumer::return_unsent() {
+  for (const LeaseSignal& lease : unsent_)
+    send(LeaseSignal::Kind::settle, lease.number, LeaseOutcome::unsent);
+  unsent_.clear();
+  end_isolation();
 }
 
 bool QueueConsumer::has_timed_out(Now now) const {
@@ -78,7 +119,7 @@ bool QueueConsumer::has_timed_out(Now now) const {
 
 void QueueConsumer::attach(Now now) {
   World& world = context_.world;
-  if (credit_ == 0 || !world.delivery.can_lease(session_, qos())) return;
+  if (credit_ == 0 && sent_.empty()) return;
   const std::optional<WorkerAddress> owner = context_.port == nullptr
                                                  ? WorkerAddress{0, world.self.value}
                                                  : context_.port->locate(lane_, attempts_++);
@@ -86,24 +127,36 @@ void QueueConsumer::attach(Now now) {
   owner_ = *owner;
   id_ = world.next_message_id();
   context_.attached[id_] = this;
-  signals_sent_ = signals_received_ = 0;
+  signals_sent_ = signals_received_ = credits_sent_ = credits_answered_ = resumed_with_ = 0;
+  paused_ = !has_room();
   heard_at_ = now.mono;
   send_credit(now);
 }
 
 void QueueConsumer::detach(LeaseOutcome outcome) {
   if (id_ == 0) return;
-  for (const Sent& one : sent_) {
-    if (one.consumer == id_) send(LeaseSignal::Kind::settle, one.number, outcome);
-  }
+  for (const Sent& one : sent_) settle(one, outcome);
   send(LeaseSignal::Kind::detach);
   context_.attached.erase(std::exchange(id_, 0));
   unsent_.clear();
+  paused_ = has_turn_ = false;
+  end_isolation();
+}
+
+void QueueConsumer::claim_leases() {
+  for (const std::uint64_t message_id : acknowledged_)
+    send(LeaseSignal::Kind::settle_claimed, message_id, LeaseOutcome::acknowledged);
+  for (Sent& one : sent_) {
+    one.consumer = id_;
+    one.number = 0;
+    send(LeaseSignal::Kind::claim, one.message_id);
+  }
 }
 
 void QueueConsumer::send_credit(Now now) {
   heartbeat_at_ = now.mono + lease_heartbeat;
-  send(LeaseSignal::Kind::attach, credit_);
+  ++credits_sent_;
+  send(LeaseSignal::Kind::attach, paused_ ? 0 : credit_);
 }
 
 void QueueConsumer::send(LeaseSignal::Kind kind, std::uint64_t number, LeaseOutcome outcome) {
@@ -113,21 +166,32 @@ void QueueConsumer::send(LeaseSignal::Kind kind, std::uint64_t number, LeaseOutc
 void QueueConsumer::handle(LeaseSignal signal, Now now) {
   if (signal.kind == LeaseSignal::Kind::reset || signal.sequence != signals_received_++) return detach();
   heard_at_ = now.mono;
-  if (signal.kind != LeaseSignal::Kind::lease) return;
+  if (signal.kind == LeaseSignal::Kind::attached) {
+    knows_clean_ends_ = (signal.number & LeaseSignal::knows_clean_ends) != 0;
+    if (++credits_answered_ == 1 && (signal.number & LeaseSignal::awaits_claims) != 0) claim_leases();
+    if (credits_answered_ >= resumed_with_) has_turn_ = false;
+    return;
+  }
   if (unsent_.empty()) unsent_since_ = now.mono;
   unsent_.push_back(std::move(signal));
-  pump(now);
+  if (credit_ == 0 || paused_ || credits_answered_ < resumed_with_) return_unsent();
 }
 
 void QueueConsumer::node_down(std::uint16_t node) {
   if (owner_.node == node) detach();
 }
 
-void QueueConsumer::tick(bool client_holds_messages, Now now) {
+void QueueConsumer::tick(Now now) {
   if (id_ == 0) return attach(now);
-  const bool is_blocked =
-      has_unsent() && !client_holds_messages && unsent_since_ + unsent_lease_wait <= now.mono;
-  if (is_blocked || heard_at_ + lease_silence_max <= now.mono) return detach();
+  if (heard_at_ + lease_silence_max <= now.mono) return detach();
+  has_turn_ = false;
+  const bool drains = load_.isolating == this && !holds_isolated_;
+  if (!unsent_.empty() && unsent_since_ + (drains ? drain_wait_ : unsent_lease_wait) <= now.mono) {
+    if (drains) drain_wait_ *= 2;
+    paused_ = true;
+    send_credit(now);
+    return_unsent();
+  }
   if (heartbeat_at_ <= now.mono) send_credit(now);
 }
 

@@ -12,14 +12,6 @@ namespace {
 
 constexpr std::size_t consumer_credit_max = 1000;
 
-std::map<std::string, SubscriptionOptions> memberships_of(const Session& session) {
-  std::map<std::string, SubscriptionOptions> groups;
-  if (!session.shared) return groups;
-  for (const SharedRef& ref : *session.shared)
-    groups.emplace(ref.group->name->text(), ref.group->members[ref.index].options);
-  return groups;
-}
-
 /// The queue that a stored group would name if the client subscribed now.
 const DeclaredQueue* queue_meant_by(const QueueCatalog& queues, std::string_view group,
                                     std::string_view mountpoint) {
@@ -30,6 +22,21 @@ const DeclaredQueue* queue_meant_by(const QueueCatalog& queues, std::string_view
   return queues.named_by({parts->group, parts->filter.substr(mountpoint.size())}, mountpoint);
 }
 
+bool concerns_queue(const QueueCatalog& queues, std::string_view group, const Session& session) {
+  return queues.of_group(group) != nullptr || queue_meant_by(queues, group, session.mountpoint()) != nullptr;
+}
+
+std::map<std::string, SubscriptionOptions> memberships_of(const Session& session,
+                                                          const QueueCatalog& queues) {
+  std::map<std::string, SubscriptionOptions> groups;
+  if (!session.shared) return groups;
+  for (const SharedRef& ref : *session.shared) {
+    const std::string_view group = ref.group->name->text();
+    if (concerns_queue(queues, group, session)) groups.emplace(group, ref.group->members[ref.index].options);
+  }
+  return groups;
+}
+
 }  // namespace
 
 // ---------------------------------------------------------------- subscriptions
@@ -38,19 +45,40 @@ void QueueConsumers::groups_changed(const Session& session) {
   if (session.online && (session.shared || clients_.contains(session.conn))) changed_.insert(session.conn);
 }
 
+void QueueConsumers::subscription_changed(const Session& session, std::string_view filter) {
+  if (concerns_queue(*world_.queues, filter, session)) groups_changed(session);
+}
+
+void QueueConsumers::catalog_changed(const QueueCatalog& before) {
+  const QueueCatalog& queues = *world_.queues;
+  world_.groups.for_each([&](const SharedGroup& group) {
+    const std::string_view name = group.name->text();
+    const DeclaredQueue* former = before.of_group(name);
+    if (former != nullptr && former == queues.of_group(name)) return;
+    for (const GroupMember& member : group.members) {
+      if (former != nullptr || concerns_queue(queues, name, *member.session)) groups_changed(*member.session);
+    }
+  });
+}
+
 void QueueConsumers::bind(Session& session, Now now) {
   const QueueCatalog& queues = *world_.queues;
-  for (const auto& [group, options] : memberships_of(session)) capture(session, group, options);
-  auto groups = memberships_of(session);
+  for (const auto& [group, options] : memberships_of(session, queues)) capture(session, group, options);
+  auto groups = memberships_of(session, queues);
   std::erase_if(groups, [&](const auto& item) { return queues.of_group(item.first) == nullptr; });
 
-  std::list<QueueConsumer>& consumers = clients_[session.conn];
+  Client& client = clients_[session.conn];
+  std::list<QueueConsumer>& consumers = client.consumers;
+  // A client may acknowledge a job of its previous connection, which must not match one of this.
+  if (consumers.empty() && !groups.empty() && !(session.journal && session.journal->qos2_ids))
+    session.inflight.diverge(world_.random.next());
   std::list<QueueConsumer> bound;
   for (const auto& item : groups) {
     const DeclaredQueue& queue = *queues.of_group(item.first);
     auto it =
         std::ranges::find_if(consumers, [&](const auto& one) { return one.is(item.first, queue.lane); });
-    if (it == consumers.end()) it = consumers.emplace(it, context_, session, item.first, queue.lane);
+    if (it == consumers.end())
+      it = consumers.emplace(it, context_, session, client.load, item.first, queue.lane);
     const std::size_t share = session.inflight.window() / groups.size();
     it->subscribe(queue, item.second, std::clamp<std::size_t>(share, 1, consumer_credit_max), now);
     bound.splice(bound.end(), consumers, it);
@@ -80,23 +108,36 @@ void QueueConsumers::capture(Session& session, const std::string& group, Subscri
 // ---------------------------------------------------------------- connections
 
 void QueueConsumers::acknowledged(Session& session, const mqtt::Ack& packet, Now now) {
-  std::list<QueueConsumer>& consumers = clients_.at(session.conn);
+  Client& client = clients_.at(session.conn);
+  std::list<QueueConsumer>& consumers = client.consumers;
   const auto it = std::ranges::find_if(consumers, [&](auto& one) { return one.acknowledge(packet, now); });
   MESHMQ_ASSERT(it != consumers.end(), "a leased message in flight has a consumer");
   // Queues take turns in a window that is too small for all of them.
   consumers.splice(consumers.end(), consumers, it);
-  for (QueueConsumer& consumer : consumers) consumer.pump(now);
+  pump(client, now);
 }
 
-void QueueConsumers::disconnected(Session& session) {
-  close(session.conn, session.interrupted ? LeaseOutcome::interrupted : LeaseOutcome::disconnected);
+bool QueueConsumers::pump(Client& client, Now now) {
+  bool yields = false;
+  for (QueueConsumer& consumer : client.consumers) {
+    consumer.pump(yields, now);
+    yields = yields || consumer.has_turn();
+  }
+  return std::ranges::any_of(client.consumers, &QueueConsumer::awaits_room);
+}
+
+void QueueConsumers::disconnected(Session& session, bool cleanly) {
+  const LeaseOutcome own = cleanly ? LeaseOutcome::left_alone : LeaseOutcome::disconnected;
+  close(session.conn, session.interrupted ? LeaseOutcome::interrupted : own);
 }
 
 void QueueConsumers::close(ConnId conn, LeaseOutcome outcome) {
   changed_.erase(conn);
   const auto client = clients_.extract(conn);
   if (!client) return;
-  for (QueueConsumer& consumer : client.mapped()) consumer.close(outcome);
+  if (client.mapped().load.held > 1 && outcome != LeaseOutcome::interrupted)
+    outcome = outcome == LeaseOutcome::left_alone ? LeaseOutcome::left : LeaseOutcome::lost;
+  for (QueueConsumer& consumer : client.mapped().consumers) consumer.close(outcome);
 }
 
 // ---------------------------------------------------------------- queues and time
@@ -106,12 +147,21 @@ void QueueConsumers::handle(LeaseSignal signal, Now now) {
   if (it == context_.attached.end()) return;
   QueueConsumer& consumer = *it->second;
   consumer.handle(std::move(signal), now);
-  if (consumer.has_unsent()) blocked_.insert(consumer.session().conn);
+  const ConnId conn = consumer.session().conn;
+  if (signalled_.empty() || signalled_.back() != conn) signalled_.push_back(conn);
+}
+
+void QueueConsumers::end_batch(Now now) {
+  for (const ConnId conn : signalled_) {
+    const auto client = clients_.find(conn);
+    if (client != clients_.end() && pump(client->second, now)) blocked_.insert(conn);
+  }
+  signalled_.clear();
 }
 
 void QueueConsumers::node_down(std::uint16_t node) {
-  for (auto& [conn, consumers] : clients_) {
-    for (QueueConsumer& consumer : consumers) consumer.node_down(node);
+  for (auto& [conn, client] : clients_) {
+    for (QueueConsumer& consumer : client.consumers) consumer.node_down(node);
   }
 }
 
@@ -119,22 +169,20 @@ void QueueConsumers::work(Now now) {
   for (const ConnId conn : std::exchange(changed_, {})) bind(*world_.channels.find(conn)->session, now);
   std::erase_if(blocked_, [&](ConnId conn) {
     const auto client = clients_.find(conn);
-    if (client == clients_.end()) return true;
-    for (QueueConsumer& consumer : client->second) consumer.pump(now);
-    return std::ranges::none_of(client->second, &QueueConsumer::has_unsent);
+    return client == clients_.end() || !pump(client->second, now);
   });
 }
 
 void QueueConsumers::tick(Now now) {
   std::vector<ConnId> hung;
-  for (auto& [conn, consumers] : clients_) {
+  for (auto& [conn, client] : clients_) {
+    std::list<QueueConsumer>& consumers = client.consumers;
     consumers.remove_if([](const QueueConsumer& one) { return one.is_finished(); });
-    const bool holds_messages = std::ranges::any_of(consumers, &QueueConsumer::holds_messages);
-    for (QueueConsumer& consumer : consumers) consumer.tick(holds_messages, now);
+    for (QueueConsumer& consumer : consumers) consumer.tick(now);
     if (std::ranges::any_of(consumers, [&](const auto& one) { return one.has_timed_out(now); }))
       hung.push_back(conn);
   }
-  std::erase_if(clients_, [](const auto& client) { return client.second.empty(); });
+  std::erase_if(clients_, [](const auto& client) { return client.second.consumers.empty(); });
   for (const ConnId conn : hung) {
     close(conn, LeaseOutcome::timeout);
     closing_.fail_hung(conn, "no PUBACK within the queue's ack_timeout", now);

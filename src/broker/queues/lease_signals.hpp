@@ -28,6 +28,8 @@ enum class LeaseOutcome : std::uint8_t {
   disconnected = 6,  ///< held alone
   timeout = 7,       ///< held alone
   undeliverable = 8,
+  left_alone = 9,  ///< as `left`, and held alone
+  left = 10,       ///< with a connection that has ended cleanly
 };
 
 struct LeaseSignal {
@@ -40,7 +42,15 @@ struct LeaseSignal {
     attached = 4,
     lease = 5,
     reset = 6,  ///< the queue does not know this consumer
+    // --- to a queue that awaits claims; the number is a message ID
+    claim = 7,
+    settle_claimed = 8,
   };
+  /// Bits of the number in `attached`.
+  static constexpr std::uint64_t knows_clean_ends = 1;
+  static constexpr std::uint64_t awaits_claims = 2;
+  /// The outcome in a `lease` that its connection must hold alone.
+  static constexpr LeaseOutcome to_isolate = LeaseOutcome::lost;
 
   Kind kind = Kind::attach;
   ConsumerId consumer = 0;
@@ -50,7 +60,7 @@ struct LeaseSignal {
   LeaseOutcome outcome = LeaseOutcome::acknowledged;
   mqtt::MessagePtr message{};
 
-  bool is_for_queue() const { return kind <= Kind::detach; }
+  bool is_for_queue() const { return kind <= Kind::detach || kind >= Kind::claim; }
 };
 
 inline constexpr Duration lease_heartbeat = std::chrono::seconds(1);

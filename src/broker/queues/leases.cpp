@@ -2,36 +2,48 @@
 
 #include <algorithm>
 
-#include "base/hash.hpp"
-#include "broker/contract/paging.hpp"
+#include "broker/queues/blame.hpp"
 
 namespace meshmq::broker {
 
 namespace {
 
-/// How far a queue looks past messages that are delayed, or whose key is busy.
-constexpr PageSize lease_lookahead{2000, 16 * 1024 * 1024};
 /// Beyond this many open leases, only consumers without any get another.
 constexpr PageSize lease_prefetch{20'000, 64 * 1024 * 1024};
-constexpr Duration redispatch_delay_max = std::chrono::seconds(30);
+constexpr LeaseNumber no_lease = UINT64_MAX;
+
+LeaseNumber first_lease_of(const std::set<LeaseNumber>& list) {
+  return list.empty() ? no_lease : *list.begin();
+}
 
 }  // namespace
 
 template <class Change>
-void Leases::change_key(std::uint64_t hash, Change&& change) {
+void Leases::change_key(OrderingKey hash, Change&& change) {
   Key& key = keys_[hash];
-  const auto list = [&]() -> auto& {
-    return key.owner == 0 ? ready_ : consumers_.at(key.owner).ready;
-  };
-  if (!key.waiting.empty()) list().erase(*key.waiting.begin());
+  if (key.listed_in != nullptr) std::exchange(key.listed_in, nullptr)->erase(*key.waiting.begin());
   change(key);
   if (key.waiting.empty()) {
-    if (key.owner == 0) keys_.erase(hash);
-    return;
+    if (key.owner == 0 || !key.retrying) storage_.resume(hash);
+  } else if (const Item& first = items_.at(*key.waiting.begin()); first.retry_at == TimePoint{}) {
+    if (!key.draining) key.listed_in = ready_list(first, key.owner);
+    if (key.listed_in != nullptr) key.listed_in->insert(*key.waiting.begin());
+  } else if (key.owner == 0) {
+    park_behind(key, 0);
   }
-  const Item& first = items_.at(*key.waiting.begin());
-  const bool awaits_owner = key.owner != 0 && (key.draining || first.suspect);
-  if (first.retry_at == TimePoint{} && !awaits_owner) list().insert(*key.waiting.begin());
+  if (key.owner == 0 && key.waiting.empty()) keys_.erase(hash);
+}
+
+Leases::Numbers* Leases::ready_list(const Item& item, ConsumerId owner) {
+  if (!item.declined_by.empty()) return owner == 0 ? &declined_ : nullptr;
+  if (needs_isolation(item)) return owner == 0 ? &to_isolate_ : nullptr;
+  Ready& ready = owner == 0 ? ready_ : consumers_.at(owner).ready;
+  return item.attempts.suspect ? &ready.suspects : &ready.plain;
+}
+
+bool Leases::needs_isolation(const Item& item) const {
+  return item.attempts.suspect && queue_.deliveries_max != 0 &&
+         item.attempts.failures + std::uint64_t{1} >= queue_.deliveries_max;
 }
 
 // ---------------------------------------------------------------- consumers
@@ -44,11 +56,21 @@ void Leases::set_credit(ConsumerId id, std::size_t credit) {
 
 void Leases::remove_consumer(ConsumerId id, LeaseOutcome outcome) {
   set_credit(id, 0);
-  const Consumer& consumer = consumers_.at(id);
-  for (auto it = items_.begin(); consumer.leases != 0; ++it) {
-    if (it->second.holder == id) settle(id, it->first, outcome, {});
+  return_leases(id, outcome);
+  // It may have been the only one that could receive them.
+  if (std::ranges::any_of(consumers_, [](const auto& one) { return one.second.declined != 0; })) {
+    for (auto& [number, item] : items_) forget_declines(item);
   }
   consumers_.erase(id);
+}
+
+void Leases::return_leases(ConsumerId id, LeaseOutcome outcome) {
+  std::vector<LeaseNumber> held;
+  const std::size_t count = consumers_.at(id).leases;
+  for (auto it = items_.begin(); held.size() < count; ++it) {
+    if (it->second.holder == id) held.push_back(it->first);
+  }
+  for (const LeaseNumber number : held) settle(id, number, outcome, {});
 }
 
 void Leases::rank(ConsumerId id, Consumer& consumer, bool served) {
@@ -58,131 +80,204 @@ void Leases::rank(ConsumerId id, Consumer& consumer, bool served) {
   if (served && queue_.strategy == DispatchStrategy::random) turn += random_.below(2 * consumers_.size());
   const bool by_load = is_ordered() || queue_.strategy == DispatchStrategy::least_inflight;
   consumer.rank = turn | (by_load ? std::uint64_t{consumer.leases} << turn_bits : 0);
-  if (consumer.leases < consumer.credit && !consumer.isolated) with_room_.emplace(consumer.rank, id);
+  if (consumer.leases < consumer.credit && consumer.isolated == 0) with_room_.emplace(consumer.rank, id);
 }
 
 // ---------------------------------------------------------------- waiting messages
 
-void Leases::add(LoadedMessage loaded) {
-  Item& item = items_.emplace_hint(items_.end(), ++last_number_, Item{std::move(loaded)})->second;
-  const mqtt::Message& message = *item.message;
-  if (is_ordered())
-    item.key =
-        hash_bytes(queue_.strategy == DispatchStrategy::hash_topic ? message.topic() : message.publisher());
-  bytes_ += message.footprint();
-  put_back(last_number_);
+LeaseNumber Leases::add(LoadedMessage loaded) {
+  const Item& item = items_.emplace_hint(items_.end(), ++last_number_, Item{std::move(loaded)})->second;
+  bytes_ += item.message->footprint();
+  if (!item.is_dead) put_back(last_number_);
+  return last_number_;
 }
 
 void Leases::put_back(LeaseNumber number) {
   const Item& item = items_.at(number);
   waiting_.insert(number);
-  if (item.retry_at != TimePoint{}) delayed_.emplace(item.retry_at, number);
   if (is_ordered()) return change_key(item.key, [&](Key& key) { key.waiting.insert(number); });
-  if (item.retry_at == TimePoint{}) ready_.insert(number);
+  item.retry_at == TimePoint{} ? (void)ready_list(item, 0)->insert(number) : park(number);
 }
 
 void Leases::withdraw(LeaseNumber number) {
-  Item& item = items_.at(number);
   waiting_.erase(number);
-  delayed_.erase({std::exchange(item.retry_at, {}), number});
-  if (is_ordered()) return change_key(item.key, [&](Key& key) { key.waiting.erase(number); });
-  ready_.erase(number);
+  if (is_ordered()) return change_key(items_.at(number).key, [&](Key& key) { key.waiting.erase(number); });
+  for (Numbers* list : {&ready_.plain, &ready_.suspects, &declined_, &to_isolate_}) {
+    if (list->erase(number) != 0) return;
+  }
 }
 
 void Leases::erase(LeaseNumber number) {
-  bytes_ -= items_.extract(number).mapped().message->footprint();
-}
-
-void Leases::end_delays(TimePoint now) {
-  while (!delayed_.empty() && delayed_.begin()->first <= now) {
-    const LeaseNumber number = delayed_.begin()->second;
-    withdraw(number);
-    put_back(number);
-  }
+  const auto item = items_.extract(number);
+  forget_declines(item.mapped());
+  bytes_ -= item.mapped().message->footprint();
 }
 
 std::optional<LeaseNumber> Leases::first_waiting() const {
   return waiting_.empty() ? std::nullopt : std::optional(*waiting_.begin());
 }
 
-// ---------------------------------------------------------------- leases
+// ---------------------------------------------------------------- parking
 
-bool Leases::wants_more() const {
-  return !with_room_.empty() && ready_.empty() &&
-         !lease_lookahead.reached_by(items_.size() - leased_, bytes_ - leased_bytes_);
+void Leases::park(LeaseNumber number) {
+  const Item& item = items_.at(number);
+  storage_.park(item, item.retry_at);
+  waiting_.erase(number);
+  erase(number);
 }
 
-std::optional<LeaseNumber> Leases::lease() {
-  if (is_ordered() ? waiting_.empty() : ready_.empty()) return std::nullopt;
-  constexpr LeaseNumber none = UINT64_MAX;
-  const auto first_of = [](const std::set<LeaseNumber>& list) { return list.empty() ? none : *list.begin(); };
-  const LeaseNumber common = first_of(ready_);
-  // Nothing overtakes a suspect, or busy consumers would never become idle for it.
-  const bool needs_idle =
-      (common != none && items_.at(common).suspect) || lease_prefetch.reached_by(leased_, leased_bytes_);
-  for (const auto& [position, id] : with_room_) {
-    const Consumer& consumer = consumers_.at(id);
-    const LeaseNumber number = std::min(common, first_of(consumer.ready));
-    if (number != none && (!needs_idle || consumer.leases == 0)) return grant(id, number);
+void Leases::park_behind(Key& key, LeaseNumber kept) {
+  while (!key.waiting.empty() && *key.waiting.rbegin() > kept)
+    park(key.waiting.extract(std::prev(key.waiting.end())).value());
+}
+
+void Leases::make_room() {
+  const bool is_stale = first_lease_of(waiting_) <= std::exchange(last_seen_, last_number_);
+  unparkable_ = {std::min(unparkable_.messages, waiting_.size()),
+                 std::min(unparkable_.bytes, bytes_ - leased_bytes_)};
+  if (!is_stale || !has_free_consumer() || wants_more()) return;
+  // A key keeps its next message, and asks for the others when that is leased.
+  for (auto& [hash, key] : keys_) park_behind(key, std::max(first_lease_of(key.waiting), key.newest_lease));
+  unparkable_ = {waiting_.size(), bytes_ - leased_bytes_};
+}
+
+bool Leases::has_free_consumer() const {
+  return ready_.plain.empty() && std::ranges::any_of(with_room_, [this](const auto& one) {
+           return consumers_.at(one.second).declined < declined_max;
+         });
+}
+
+bool Leases::wants_more() const {
+  const PageSize limit{waiting_max.messages + unparkable_.messages, waiting_max.bytes + unparkable_.bytes};
+  return has_free_consumer() &&
+         (waiting_.empty() || !limit.reached_by(waiting_.size(), bytes_ - leased_bytes_));
+}
+
+// ---------------------------------------------------------------- leases
+
+std::optional<LeaseNumber> Leases::lease(TimePoint now) {
+  if (waiting_.empty()) return std::nullopt;
+  const bool needs_idle = lease_prefetch.reached_by(leased_, leased_bytes_);
+  for (const auto& ranked : with_room_) {
+    const ConsumerId id = ranked.second;
+    Consumer& consumer = consumers_.at(id);
+    const LeaseNumber number = needs_idle && consumer.leases != 0 ? no_lease : choose(id, consumer, now);
+    if (number == no_lease) continue;
+    Item& item = items_.at(number);
+    if (needs_isolation(item)) {
+      consumer.isolated = number;
+      consumer.isolation_at = now;
+      if (consumer.leases != 0) draining_for_ = number;
+    }
+    ++item.attempts.deliveries;
+    grant(id, item, number);
+    return number;
   }
   return std::nullopt;
 }
 
-LeaseNumber Leases::grant(ConsumerId id, LeaseNumber number) {
-  Item& item = items_.at(number);
+LeaseNumber Leases::choose(ConsumerId id, const Consumer& consumer, TimePoint now) const {
+  const auto fits = std::ranges::find_if(
+      declined_, [&](LeaseNumber one) { return std::ranges::count(items_.at(one).declined_by, id) == 0; });
+  LeaseNumber number = fits == declined_.end() ? no_lease : *fits;
+  if (consumer.declined >= declined_max) return number;
+  number = std::min({number, first_lease_of(ready_.plain), first_lease_of(consumer.ready.plain)});
+  if (consumer.suspects < consumer.suspects_max)
+    number = std::min({number, first_lease_of(ready_.suspects), first_lease_of(consumer.ready.suspects)});
+  const bool may_isolate = consumer.isolation_at <= now && (consumer.leases == 0 || draining_for_ == 0);
+  return may_isolate ? std::min(number, first_lease_of(to_isolate_)) : number;
+}
+
+void Leases::grant(ConsumerId id, Item& item, LeaseNumber number) {
   if (is_ordered()) {
+    waiting_.erase(number);
     change_key(item.key, [&](Key& key) {
+      key.waiting.erase(number);
       key.owner = id;
+      key.newest_lease = number;
+      key.retrying = item.attempts.failures != 0 && !item.attempts.suspect;
       ++key.leases;
     });
+  } else {
+    withdraw(number);
   }
-  withdraw(number);
   item.holder = id;
-  ++item.deliveries;
+  storage_.set_leased(item, true);
   ++leased_;
   leased_bytes_ += item.message->footprint();
   Consumer& consumer = consumers_.at(id);
   ++consumer.leases;
-  consumer.isolated = item.suspect;
+  if (item.attempts.suspect) ++consumer.suspects;
   rank(id, consumer, true);
-  return number;
 }
 
-void Leases::release(Item& item, bool acknowledged) {
+void Leases::release(Item& item, LeaseNumber number, LeaseOutcome outcome, TimePoint now) {
   Consumer& consumer = consumers_.at(item.holder);
   --consumer.leases;
-  consumer.isolated = false;
+  if (item.attempts.suspect) --consumer.suspects;
+  if (item.attempts.suspect && outcome == LeaseOutcome::acknowledged) ++consumer.suspects_max;
+  if (consumer.isolated == number) {
+    consumer.isolated = 0;
+    // A connection that does not drain spends at most a fifth of its time on trying.
+    if (outcome == LeaseOutcome::unsent) consumer.isolation_at = now + 4 * (now - consumer.isolation_at);
+  }
+  if (draining_for_ == number) draining_for_ = 0;
   rank(std::exchange(item.holder, 0), consumer, false);
   --leased_;
   leased_bytes_ -= item.message->footprint();
-  if (!is_ordered()) return;
-  change_key(item.key, [&](Key& key) {
-    if (--key.leases == 0) key.owner = 0;
-    key.draining = key.owner != 0 && (key.draining || !acknowledged || consumers_.size() > 1);
-  });
+  if (outcome != LeaseOutcome::acknowledged) storage_.set_leased(item, false);
 }
 
 Leases::Settled Leases::settle(ConsumerId id, LeaseNumber number, LeaseOutcome outcome, TimePoint now) {
-  using enum LeaseOutcome;
   const auto it = items_.find(number);
   if (it == items_.end() || it->second.holder != id) return Settled::unknown;
   Item& item = it->second;
-  release(item, outcome == acknowledged);
-  if (outcome == acknowledged) return Settled::done;
-  if (outcome == unsent) --item.deliveries;
-  if (outcome >= lost) item.suspect = outcome == lost || outcome == disconnected || outcome == timeout;
-  if (outcome >= rejected && count_failure(item, outcome, now)) return Settled::dead;
-  put_back(number);
-  return Settled::returned;
+  const OrderingKey hash = item.key;
+  release(item, number, outcome, now);
+  Settled settled = Settled::done;
+  if (outcome == LeaseOutcome::undeliverable && decline(item, id)) outcome = LeaseOutcome::unsent;
+  if (outcome != LeaseOutcome::acknowledged) {
+    const Blame verdict = blame(queue_, item.attempts, outcome);
+    if (verdict.delay != Duration(0)) item.retry_at = now + verdict.delay;
+    settled = verdict.is_dead ? Settled::dead : Settled::returned;
+    if (!verdict.is_dead) put_back(number);
+  }
+  if (!is_ordered()) return settled;
+  change_key(hash, [&](Key& key) {
+    if (--key.leases == 0) key.owner = 0;
+    key.draining = key.owner != 0 && (key.draining || settled != Settled::done || consumer_count() > 1);
+  });
+  return settled;
 }
 
-bool Leases::count_failure(Item& item, LeaseOutcome outcome, TimePoint now) const {
-  ++item.failures;
-  if (outcome == LeaseOutcome::discarded && !queue_.holds_dead_letters) return true;
-  if (queue_.deliveries_max != 0 && item.failures >= queue_.deliveries_max) return true;
-  const Duration doubled = queue_.redispatch_interval * (1 << std::min(item.failures - 1, 15U));
-  item.retry_at = now + std::max(queue_.redispatch_interval, std::min(doubled, redispatch_delay_max));
-  return false;
+bool Leases::decline(Item& item, ConsumerId id) {
+  item.declined_by.push_back(id);
+  ++consumers_.at(id).declined;
+  if (item.declined_by.size() >= consumer_count()) forget_declines(item);
+  return !item.declined_by.empty();
+}
+
+void Leases::forget_declines(Item& item) {
+  for (const ConsumerId id : item.declined_by) --consumers_.at(id).declined;
+  item.declined_by.clear();
+}
+
+// ---------------------------------------------------------------- after a move
+
+void Leases::inherit(LeaseNumber number) {
+  if (!std::exchange(inherited_, true)) set_credit(unclaimed, 0);
+  grant(unclaimed, items_.at(number), number);
+}
+
+/// Its key stays with `unclaimed`, and so gets no more leases until these have ended.
+void Leases::claim(ConsumerId id, LeaseNumber number) {
+  const auto it = items_.find(number);
+  if (it == items_.end() || it->second.holder != unclaimed) return;
+  it->second.holder = id;
+  --consumers_.at(unclaimed).leases;
+  Consumer& consumer = consumers_.at(id);
+  ++consumer.leases;
+  rank(id, consumer, false);
 }
 
 }  // namespace meshmq::broker

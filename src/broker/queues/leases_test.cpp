@@ -7,29 +7,40 @@
 namespace meshmq::broker {
 namespace {
 
-class LeaseTest : public ::testing::Test {
+class LeaseTest : public ::testing::Test, private LeaseStorage {
  protected:
   using enum LeaseOutcome;
 
   /// One message for each letter, which is its publisher.
   void add(std::string_view publishers) {
     for (const char& publisher : publishers)
-      leases.add({mqtt::Message::make({.topic = "t", .publisher = {&publisher, 1}})});
+      leases.add(
+          {.message = mqtt::Message::make({.topic = "t"}), .key = static_cast<OrderingKey>(publisher)});
   }
   /// `message>consumer` for every lease that is possible now.
   std::string granted() {
     std::string text;
-    while (const auto number = leases.lease())
+    while (const auto number = leases.lease(now))
       text += std::to_string(*number) + ">" + std::to_string(leases.items().at(*number).holder) + " ";
     return text;
   }
   Leases::Settled settle(LeaseNumber number, LeaseOutcome outcome = acknowledged) {
     return leases.settle(leases.items().at(number).holder, number, outcome, now);
   }
-  void wait(int ms) { leases.end_delays(now += Duration(ms)); }
+  /// Parked messages return under new numbers.
+  void wait(int ms) {
+    now += Duration(ms);
+    for (; !parked.empty() && parked.back().second <= now; parked.pop_back()) leases.add(parked.back().first);
+  }
+  void set_leased(const LoadedMessage&, bool) override {}
+  void park(const LoadedMessage& loaded, TimePoint retry_at) override {
+    parked.emplace_back(loaded, retry_at);
+  }
+  void resume(OrderingKey) override {}
 
+  std::vector<std::pair<LoadedMessage, TimePoint>> parked;
   DeclaredQueue queue{{.strategy = DispatchStrategy::round_robin}};
-  Leases leases{queue, 1};
+  Leases leases{queue, *this, 1};
   TimePoint now{Duration(1000)};
 };
 
@@ -54,7 +65,8 @@ TEST_F(LeaseTest, LeastInflightPrefersTheIdleConsumer) {
   EXPECT_EQ(granted(), "4>2 5>2 6>2 ");
 }
 
-TEST_F(LeaseTest, MessagesOfALostConnectionComeBackSingly) {
+TEST_F(LeaseTest, BeforeTheirLastAttemptLostMessagesComeBackSingly) {
+  queue.deliveries_max = 1;
   leases.set_credit(1, 2);
   add("aaaa");
   granted();
@@ -63,9 +75,36 @@ TEST_F(LeaseTest, MessagesOfALostConnectionComeBackSingly) {
   EXPECT_EQ(granted(), "1>2 ");
   settle(1);
   EXPECT_EQ(granted(), "2>2 ");
-  EXPECT_EQ(leases.items().at(2).failures, 0U);
+  EXPECT_EQ(leases.items().at(2).attempts.failures, 0U);
   settle(2);
   EXPECT_EQ(granted(), "3>2 4>2 ");
+}
+
+TEST_F(LeaseTest, SuspectsComeOneByOneAmongOtherMessages) {
+  add("aaaaa");
+  for (int crash = 0; crash < 2; ++crash) {
+    leases.set_credit(1, 3);
+    EXPECT_EQ(granted(), "1>1 2>1 3>1 ");
+    leases.remove_consumer(1, lost);
+  }
+  leases.set_credit(1, 9);
+  EXPECT_EQ(granted(), "1>1 4>1 5>1 ");
+  settle(1);
+  EXPECT_EQ(granted(), "2>1 3>1 ");
+}
+
+TEST_F(LeaseTest, AConsumerStopsTakingWhatItCannotReceive) {
+  leases.set_credit(1, 1);
+  leases.set_credit(2, 0);
+  add(std::string(Leases::declined_max + 1, 'a'));
+  std::size_t declined = 0;
+  for (; const auto number = leases.lease(now); ++declined) settle(*number, undeliverable);
+  EXPECT_EQ(declined, Leases::declined_max);
+  EXPECT_TRUE(parked.empty());
+  leases.remove_consumer(2, unsent);
+  EXPECT_EQ(granted(), "1>1 ");
+  settle(1, undeliverable);
+  EXPECT_EQ(parked.at(0).first.attempts.failures, 1U);
 }
 
 TEST_F(LeaseTest, TheDelayDoublesUntilTheMessageIsDead) {
@@ -74,22 +113,22 @@ TEST_F(LeaseTest, TheDelayDoublesUntilTheMessageIsDead) {
   add("a");
   granted();
   for (const int delay : {100, 200}) {
-    EXPECT_EQ(settle(1, rejected), Leases::Settled::returned);
+    EXPECT_EQ(settle(leases.items().begin()->first, rejected), Leases::Settled::returned);
     wait(delay - 1);
     EXPECT_EQ(granted(), "");
     wait(1);
-    EXPECT_EQ(granted(), "1>1 ");
+    EXPECT_NE(granted(), "");
   }
-  EXPECT_EQ(settle(1, rejected), Leases::Settled::dead);
+  EXPECT_EQ(settle(3, rejected), Leases::Settled::dead);
 }
 
 TEST_F(LeaseTest, WithoutADeliveryLimitTheDelayStaysAtThirtySeconds) {
   queue.deliveries_max = 0;
   leases.set_credit(1, 1);
   add("a");
-  for (int i = 0; i < 100; ++i) {
-    ASSERT_EQ(granted(), "1>1 ");
-    settle(1, timeout);
+  for (LeaseNumber i = 1; i <= 100; ++i) {
+    ASSERT_NE(granted(), "");
+    settle(i, timeout);
     wait(30'000);
   }
 }
@@ -103,8 +142,9 @@ TEST_F(LeaseTest, ADelayedMessageBlocksOnlyItsKey) {
   EXPECT_EQ(granted(), "3>1 ");
   settle(3);
   EXPECT_EQ(granted(), "");
+  EXPECT_EQ(parked.size(), 2U);
   wait(100);
-  EXPECT_EQ(granted(), "1>1 ");
+  EXPECT_EQ(granted(), "4>1 ");
 }
 
 TEST_F(LeaseTest, ANewConsumerTakesOverABusyKeyOnceItHasDrained) {
@@ -123,6 +163,7 @@ TEST_F(LeaseTest, ANewConsumerTakesOverABusyKeyOnceItHasDrained) {
 
 TEST_F(LeaseTest, KeysCompleteInOrderWhileConsumersComeAndGo) {
   queue.strategy = DispatchStrategy::hash_clientid;
+  queue.redispatch_interval = {};
   Random random(7);
   for (int i = 0; i < 2000; ++i) add(std::string(1, static_cast<char>('a' + random.below(6))));
   std::map<ConsumerId, std::deque<LeaseNumber>> held;
@@ -130,7 +171,7 @@ TEST_F(LeaseTest, KeysCompleteInOrderWhileConsumersComeAndGo) {
   for (int step = 0; step < 100'000 && !leases.items().empty(); ++step) {
     const ConsumerId id = 1 + random.below(4);
     leases.set_credit(id, random.below(9));
-    while (const auto number = leases.lease()) held[leases.items().at(*number).holder].push_back(*number);
+    while (const auto number = leases.lease(now)) held[leases.items().at(*number).holder].push_back(*number);
     if (random.percent(3)) {
       leases.remove_consumer(id, random.percent(50) ? lost : interrupted);
       held[id].clear();

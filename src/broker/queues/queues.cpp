@@ -5,18 +5,13 @@
 
 namespace meshmq::broker {
 
-template <class Visit>
-void Queues::for_each_lane(Visit&& visit) {
-  for (const std::string& lane : world_.sessions.lanes()) {
-    if (is_queue_lane(lane)) visit(lane, served(lane));
-  }
-}
-
 ServedQueue* Queues::served(const std::string& lane) {
   Session* session = world_.sessions.find(lane);
+  if (session != nullptr ? is_queue_lane(lane) : reported_.contains(lane)) active_.insert(lane);
   const DeclaredQueue* queue = serving_ && session != nullptr ? world_.queues->of_lane(lane) : nullptr;
   if (const auto it = served_.find(lane); it != served_.end()) {
     if (queue != nullptr && it->second.serves(*session, *queue)) return &it->second;
+    it->second.dismiss_consumers();
     served_.erase(it);
   }
   if (queue == nullptr) return nullptr;
@@ -24,22 +19,20 @@ ServedQueue* Queues::served(const std::string& lane) {
 }
 
 void Queues::set_catalog(QueueCatalogPtr catalog, bool serving) {
-  world_.queues = std::move(catalog);
+  const QueueCatalogPtr before = std::exchange(world_.queues, std::move(catalog));
   world_.consumers = &consumers_;
-  serving_ = serving;
-  for_each_lane([&](const std::string& lane, ServedQueue* queue) {
-    if (queue != nullptr) queue->update(*world_.queues->of_lane(lane));
-  });
-  world_.groups.for_each([&](const SharedGroup& group) {
-    for (const GroupMember& member : group.members) consumers_.groups_changed(*member.session);
-  });
+  const bool continues = std::exchange(serving_, serving) == serving && before;
+  for (const std::string& lane : world_.queues->changes_since(continues ? *before : QueueCatalog())) {
+    if (ServedQueue* queue = served(lane)) queue->update(*world_.queues->of_lane(lane));
+  }
+  consumers_.catalog_changed(before ? *before : QueueCatalog());
 }
 
 void Queues::node_down(std::uint16_t node) {
   consumers_.node_down(node);
-  for_each_lane([&](const std::string&, ServedQueue* queue) {
-    if (queue != nullptr) queue->node_down(node);
-  });
+  for (const std::string& lane : active_) {
+    if (ServedQueue* queue = served(lane)) queue->node_down(node);
+  }
 }
 
 // ---------------------------------------------------------------- signals and time
@@ -79,27 +72,38 @@ void Queues::handle(LeaseBatch& batch, Now now) {
       outbox_.add(batch.peer, batch.lane, {LeaseSignal::Kind::reset, signal.consumer});
     }
   }
+  consumers_.end_batch(now);
   if (queue != nullptr) queue->run(now);
 }
 
 void Queues::tick(Now now) {
   consumers_.tick(now);
-  std::erase_if(served_, [&](const auto& item) { return world_.sessions.find(item.first) == nullptr; });
-  for_each_lane([&](const std::string&, ServedQueue* queue) {
-    if (queue != nullptr) queue->tick(now);
-  });
+  for (const std::string& lane : active_) {
+    if (ServedQueue* queue = served(lane)) queue->tick(now);
+  }
 }
 
 // ---------------------------------------------------------------- operators
 
-std::map<std::string, QueueStats> Queues::stats() {
-  std::map<std::string, QueueStats> all;
-  for_each_lane([&](const std::string& lane, const ServedQueue* queue) {
-    Session& session = *world_.sessions.find(lane);
-    all[lane] = queue != nullptr ? queue->stats()
-                                 : QueueStats{session.inflight.size() + QueueLane(world_, session).size()};
+std::optional<QueueStats> Queues::stats(const std::string& lane) {
+  if (const ServedQueue* queue = served(lane)) return queue->stats();
+  const Session* session = world_.sessions.find(lane);
+  if (session == nullptr) return std::nullopt;
+  return QueueStats{session->inflight.size() + (session->queue ? session->queue->size() : 0)};
+}
+
+std::map<std::string, std::optional<QueueStats>> Queues::take_changed_stats() {
+  std::map<std::string, std::optional<QueueStats>> changed;
+  std::erase_if(active_, [&](const std::string& lane) {
+    const std::optional<QueueStats> figures = stats(lane);
+    if (const auto before = reported_.find(lane); before == reported_.end() || before->second != figures) {
+      figures ? (void)(reported_[lane] = *figures) : (void)reported_.erase(lane);
+      changed[lane] = figures;
+    }
+    const auto queue = served_.find(lane);
+    return queue == served_.end() || queue->second.is_idle();
   });
-  return all;
+  return changed;
 }
 
 bool Queues::is_routed(std::string_view name) {

@@ -30,18 +30,18 @@ class Queues {
   bool has_work() const;
   void tick(Now now);
 
-  /// By lane, for all queue lanes on this worker, declared or not.
-  std::map<std::string, QueueStats> stats();
+  /// Of a lane on this worker, declared or not.
+  std::optional<QueueStats> stats(const std::string& lane);
+  /// The same for each lane whose figures have changed since the last call.
+  std::map<std::string, std::optional<QueueStats>> take_changed_stats();
   /// Whether this node routes messages to the queue and to its dead letters.
   bool is_routed(std::string_view name);
   /// Also serves sinks and clients, with or without a declared queue.
   Backlogs& backlogs() { return backlogs_; }
 
  private:
-  /// nullptr unless the lane is here and its queue is declared.
+  /// nullptr unless the lane is here and its queue is declared. Makes the lane active.
   ServedQueue* served(const std::string& lane);
-  template <class Visit>
-  void for_each_lane(Visit&& visit);
   void handle(LeaseBatch& batch, Now now);
   void flush(Now now);
 
@@ -52,6 +52,8 @@ class Queues {
   QueueConsumers consumers_;
   std::vector<LeaseBatch> inbox_;
   std::map<std::string, ServedQueue> served_;  ///< by lane
+  std::set<std::string> active_;               ///< idle lanes cost no time
+  std::map<std::string, QueueStats> reported_;
   bool serving_ = false;
   Backlogs backlogs_{world_, publishing_, [this](const std::string& lane) { return served(lane); }};
 };

@@ -23,6 +23,7 @@ class DeclaredQueues : public Journal {
   void declare(const QueueFields& fields = {}) {
     auto made = std::make_shared<QueueCatalog>();
     made->add(*with_fields({.name = "jobs", .filter = "t"}, fields), "id");
+    made->add(*with_fields({.name = "more", .filter = "u"}, fields), "other");
     catalog = made;
     h->broker.queues().set_catalog(catalog, true);
     for (const auto& [name, queue] : catalog->all()) h->broker.lanes().open(queue.lane, h->now);
@@ -68,7 +69,22 @@ class DeclaredQueues : public Journal {
     return text;
   }
   void wait(int ms) {
-    for (; ms > 0; ms -= 100) h->advance(Duration(100));
+    for (; ms > 0; ms -= 100) {
+      h->advance(Duration(100));
+      for (QueuePage& page : h->broker.journal().take_wanted_pages()) read(page);
+    }
+  }
+  void read(QueuePage& page) {
+    for (std::size_t i = 0; i < page.rows.size(); ++i) {
+      if (const auto row = disk.find(row_key(RowKind::message, page.rows[i])); row != disk.end())
+        page.values[i] = row->second;
+    }
+    h->broker.transfer().page_in(page, h->now);
+    h->run();
+  }
+  QueueStats stats() {
+    write();
+    return h->broker.queues().stats(catalog->find("jobs")->lane).value();
   }
 
   QueueCatalogPtr catalog;
@@ -112,7 +128,10 @@ TEST_F(DeclaredQueues, ALaneTakesItsLeasedMessagesAlong) {
   ack(client, 'a');
   arrives(*snapshot);
   declare();
-  EXPECT_EQ(got(consumer("d")), "abc");
+  TestClient& heir = consumer("d");
+  EXPECT_EQ(got(heir), "");
+  wait(3500);
+  EXPECT_EQ(got(heir), "a:2b:2c");
 }
 
 TEST_F(DeclaredQueues, AHungConsumerIsDisconnectedAndOnlyThePoisonMessageDies) {
@@ -125,6 +144,104 @@ TEST_F(DeclaredQueues, AHungConsumerIsDisconnectedAndOnlyThePoisonMessageDies) {
   wait(1000);
   EXPECT_EQ(content(), "b");
   EXPECT_EQ(got(consumer("auditor", 9, "$queue/jobs.dead")), "a:timeout");
+}
+
+TEST_F(DeclaredQueues, ParkedMessagesKeepTheirOrderThroughACrashAndAMove) {
+  const QueueFields ordered{{"dispatch_strategy", "hash_topic"}};
+  declare(ordered);
+  fill("abc");
+  for (const bool crashes : {true, false}) {
+    TestClient& client = consumer(crashes ? "first" : "second", 1);
+    EXPECT_EQ(got(client), "a");
+    reject(client, 'a');
+    EXPECT_EQ(stats().parked, (ParkedSummary{1, 3, {{"t", "rejected", 1, 3}}}));
+    const std::string lane = catalog->find("jobs")->lane;
+    while (!crashes && !h->broker.transfer().load_queue(lane)) wait(100);
+    crashes ? crash() : arrives(h->broker.transfer().export_snapshot(lane, h->now).value());
+    declare(ordered);
+  }
+  EXPECT_EQ(got(consumer("third")), "abc");
+}
+
+TEST_F(DeclaredQueues, LimitsPurgesAndRetentionReachParkedMessages) {
+  declare({{"dispatch_strategy", "hash_topic"},
+           {"limits.max_shard_message_count", "2"},
+           {"overflow", "drop_oldest"},
+           {"data_retention_period", "9s"}});
+  fill("a");
+  TestClient& client = consumer("c", 1);
+  got(client);
+  reject(client, 'a');
+  fill("bc");
+  wait(500);
+  EXPECT_EQ(got(client), "b");
+  reject(client, 'b');
+  EXPECT_EQ(ask(Action::purge, "jobs").count, 2U);
+  wait(500);
+  fill("d");
+  wait(500);
+  EXPECT_EQ(got(client), "d");
+  reject(client, 'd');
+  client.unsubscribes("$queue/jobs");
+  fill("ef");
+  wait(10'000);
+  EXPECT_EQ(stats().parked.keys, 0U);
+  EXPECT_EQ(rows(RowKind::message), 0);
+}
+
+TEST_F(DeclaredQueues, PoisonDiesWithinItsLimitAndTakesNoJobOfAnotherQueueAlong) {
+  declare({{"max_deliveries", "3"}});
+  fill("xa");
+  h->delivers(
+      {.topic = "u", .payload = "b", .qos = mqtt::QoS::at_least_once, .created_at = h->now.wall, .id = 1});
+  int crashes = 0;
+  for (int round = 0; round < 9; ++round) {
+    TestClient& client = consumer("c" + std::to_string(round)).subscribes("$queue/more", 1);
+    for (int step = 0; step < 20 && !client.closed(); ++step) {
+      wait(200);
+      const std::string payloads = got(client);
+      if (payloads.find('x') != std::string::npos) {
+        ++crashes;
+        client.sends(mqtt::Disconnect{});
+      }
+      for (const char job : {'a', 'b'}) {
+        if (!client.closed() && payloads.find(job) != std::string::npos) ack(client, job);
+      }
+    }
+  }
+  EXPECT_EQ(crashes, 4);
+  EXPECT_EQ(content("jobs.dead"), "x:disconnected");
+  EXPECT_EQ(content() + content("more") + content("more.dead"), "");
+}
+
+TEST_F(DeclaredQueues, QueuesTakeTurnsAtABusyConnectionWithoutLeavingLeasesThere) {
+  declare();
+  fill("abc");
+  TestClient& client = consumer("c", 1).subscribes("$queue/more", 1);
+  h->delivers(
+      {.topic = "u", .payload = "u", .qos = mqtt::QoS::at_least_once, .created_at = h->now.wall, .id = 1});
+  for (const char job : {'a', 'u', 'b'}) {
+    wait(1000);
+    ASSERT_EQ(got(client), std::string(1, job));
+    EXPECT_EQ(stats().inflight, job == 'u' ? 0U : 1U);
+    ack(client, job);
+  }
+}
+
+TEST_F(DeclaredQueues, AConnectionThatDoesNotDrainForASuspectGetsOtherJobs) {
+  declare({{"max_deliveries", "1"}});
+  fill("l");
+  TestClient& busy = consumer("busy", 3).unsubscribes("$queue/jobs");
+  fill("ab");
+  consumer("victim").sends(mqtt::Disconnect{.reason = mqtt::ReasonCode::unspecified_error});
+  busy.subscribes("$queue/jobs", 1);
+  fill("c");
+  wait(1500);
+  EXPECT_EQ(got(busy), "lc");
+  ack(busy, 'l');
+  ack(busy, 'c');
+  wait(5000);
+  EXPECT_EQ(got(busy), "a:2");
 }
 
 TEST_F(DeclaredQueues, TheTimeoutRestartsWithEachMessage) {
@@ -188,7 +305,7 @@ TEST_F(DeclaredQueues, ADeclarationCapturesOnlySubscriptionsThatNameIt) {
   EXPECT_EQ(got(wider) + got(other), "");
 }
 
-TEST_F(DeclaredQueues, ConsumersAttachAgainWhenTheQueueHasForgottenThem) {
+TEST_F(DeclaredQueues, ConsumersClaimTheirLeasesWhenTheQueueHasForgottenThem) {
   declare();
   fill("ab");
   TestClient& client = consumer("c", 1);
@@ -196,7 +313,7 @@ TEST_F(DeclaredQueues, ConsumersAttachAgainWhenTheQueueHasForgottenThem) {
   declare({{"dispatch_strategy", "hash_topic"}});
   ack(client, 'a');
   wait(100);
-  EXPECT_EQ(got(client), "a");
+  EXPECT_EQ(got(client), "b");
 }
 
 TEST_F(DeclaredQueues, ALostSignalOrASilentWorkerReturnsItsLeases) {
@@ -206,7 +323,7 @@ TEST_F(DeclaredQueues, ALostSignalOrASilentWorkerReturnsItsLeases) {
   const auto inflight_after_heartbeat = [&](ConsumerId id, std::uint64_t sequence) {
     h->broker.queues().receive({{}, lane, {{LeaseSignal::Kind::attach, id, sequence, 5}}});
     h->run();
-    return h->broker.queues().stats().at(lane).inflight;
+    return h->broker.queues().stats(lane).value().inflight;
   };
   EXPECT_EQ(inflight_after_heartbeat(1, 0), 1U);
   EXPECT_EQ(inflight_after_heartbeat(1, 2), 0U);
@@ -250,7 +367,7 @@ TEST_F(DeclaredQueues, PubrecForALeaseIsAProtocolError) {
   TestClient& client = consumer("c");
   got(client);
   EXPECT_TRUE(client.acks(mqtt::PacketType::pubrec, packet_ids['a']).closed());
-  EXPECT_EQ(content(), "a");
+  EXPECT_EQ(stats().messages, 1U);
 }
 
 TEST_F(DeclaredQueues, LimitsAndPurgesSpareLeasedMessages) {

@@ -2,6 +2,7 @@
 
 #include "broker/channel/publish/publishing.hpp"
 #include "broker/channel/world.hpp"
+#include "broker/queues/blame.hpp"
 #include "mqtt/properties.hpp"
 
 namespace meshmq::broker {
@@ -9,20 +10,16 @@ namespace meshmq::broker {
 namespace {
 
 constexpr std::size_t queue_steps_per_run = 2048;
-
-std::string_view dead_reason_of(LeaseOutcome outcome) {
-  if (outcome == LeaseOutcome::disconnected) return "disconnected";
-  if (outcome == LeaseOutcome::timeout) return "timeout";
-  return outcome == LeaseOutcome::undeliverable ? "undeliverable" : "rejected";
-}
+/// After a move, delivery pauses for at most this long while consumers claim their leases.
+constexpr Duration lease_claim_wait = std::chrono::seconds(3);
 
 mqtt::MessagePtr with_delivery_properties(const Leases::Item& item) {
-  if (item.deliveries == 1 && item.dead_reason.empty()) return item.message;
+  if (item.attempts.deliveries == 1 && item.dead_reason.empty()) return item.message;
   mqtt::MessageParts parts = item.message->parts();
   std::string properties(parts.properties);
   if (!item.dead_reason.empty()) mqtt::append_user_property(properties, "dead-reason", item.dead_reason);
-  if (item.deliveries > 1)
-    mqtt::append_user_property(properties, "delivery-count", std::to_string(item.deliveries));
+  if (item.attempts.deliveries > 1)
+    mqtt::append_user_property(properties, "delivery-count", std::to_string(item.attempts.deliveries));
   parts.properties = properties;
   return mqtt::Message::make(parts);
 }
@@ -37,13 +34,19 @@ ServedQueue::ServedQueue(World& world, Publishing& publishing, LeaseOutbox& outb
       session_(session),
       serial_(session.serial),
       queue_(queue),
-      lane_(world, session),
-      leases_(queue_, world.random.next()) {
-  for (LoadedMessage& loaded : lane_.loaded()) leases_.add(std::move(loaded));
+      lane_(world, session, queue.strategy),
+      leases_(queue_, lane_, world.random.next()) {
+  for (LoadedMessage& loaded : lane_.loaded()) {
+    const LeaseNumber number = leases_.add(std::move(loaded));
+    const Leases::Item& item = leases_.items().at(number);
+    if (item.attempts.deliveries != 0 && inherited_.emplace(item.message->id(), number).second)
+      leases_.inherit(number);
+  }
 }
 
 bool ServedQueue::serves(const Session& session, const DeclaredQueue& queue) const {
-  return session.serial == serial_ && queue.strategy == queue_.strategy;
+  return session.serial == serial_ && queue.strategy == queue_.strategy &&
+         queue.successor_lane == queue_.successor_lane;
 }
 
 // ---------------------------------------------------------------- consumers
@@ -58,11 +61,27 @@ void ServedQueue::handle(WorkerAddress from, const LeaseSignal& signal, Now now)
     return outbox_.add(from, queue_.lane, {Kind::reset, id});
   }
   it->second.heard_at = now.mono;
-  if (signal.kind == Kind::settle) return settle(signal, now);
+  if (signal.kind == Kind::settle) return settle(id, signal.number, signal.outcome, now);
+  if (signal.kind >= Kind::claim) return handle_claim(signal, now);
   // The consumer has settled everything that its client has seen.
   if (signal.kind == Kind::detach) return detach(id, LeaseOutcome::unsent);
   leases_.set_credit(id, signal.number);
-  send(id, {Kind::attached});
+  send(id, {.kind = Kind::attached,
+            .number =
+                LeaseSignal::knows_clean_ends | (leases_.awaits_claims() ? LeaseSignal::awaits_claims : 0)});
+}
+
+void ServedQueue::handle_claim(const LeaseSignal& signal, Now now) {
+  const auto it = inherited_.find(signal.number);
+  if (it == inherited_.end()) return;
+  leases_.claim(signal.consumer, it->second);
+  if (signal.kind == LeaseSignal::Kind::settle_claimed)
+    settle(signal.consumer, it->second, signal.outcome, now);
+}
+
+void ServedQueue::dismiss_consumers() {
+  for (const auto& [id, attachment] : attachments_)
+    outbox_.add(attachment.worker, queue_.lane, {LeaseSignal::Kind::reset, id});
 }
 
 void ServedQueue::send(ConsumerId id, LeaseSignal signal) {
@@ -72,14 +91,14 @@ void ServedQueue::send(ConsumerId id, LeaseSignal signal) {
   outbox_.add(attachment.worker, queue_.lane, std::move(signal));
 }
 
-void ServedQueue::settle(const LeaseSignal& signal, Now now) {
-  const Leases::Settled settled = leases_.settle(signal.consumer, signal.number, signal.outcome, now.mono);
+void ServedQueue::settle(ConsumerId id, LeaseNumber number, LeaseOutcome outcome, Now now) {
+  const Leases::Settled settled = leases_.settle(id, number, outcome, now.mono);
   if (settled == Leases::Settled::done) {
     ++totals_.acked;
-    erase(signal.number);
+    erase(number);
   } else if (settled == Leases::Settled::dead) {
     ++totals_.dead;
-    transfers_.push_back({signal.number, dead_reason_of(signal.outcome)});
+    transfers_.push_back(number);
   }
 }
 
@@ -105,15 +124,20 @@ void ServedQueue::tick(Now now) {
   detach_if(
       [&](const Attachment& attachment) { return attachment.heard_at + lease_silence_max <= now.mono; });
   totals_.dropped += lane_.take_dropped();
-  if (commit_ && *commit_ == Commit::refused) commit_.reset();
+  if (commit_ && *commit_ == Commit::refused) postpone_transfer();
+  if (claims_end_at_ == TimePoint{}) claims_end_at_ = now.mono + lease_claim_wait;
+  if (leases_.awaits_claims() && claims_end_at_ <= now.mono) leases_.end_claims();
+  leases_.make_room();
   run(now);
+  report_drops(now);
 }
 
 void ServedQueue::run(Now now) {
   if (commit_ && *commit_ == Commit::done) end_transfer();
-  leases_.end_delays(now.mono);
+  const bool is_open = !paused_ && !leases_.awaits_claims();
   std::size_t left = queue_steps_per_run;
-  while (left != 0 && !paused_ && lease_one(now)) --left;
+  while (left != 0 && is_open && (queue_.successor_lane.empty() ? lease_one(now) : hand_over_one(now)))
+    --left;
   while (left != 0 && drop_one(now)) --left;
   if (left == 0) world_.sessions.note_fed(session_);
   if (!transfers_.empty() && !commit_) begin_transfer(now);
@@ -122,7 +146,9 @@ void ServedQueue::run(Now now) {
 bool ServedQueue::load(Now now) {
   std::optional<LoadedMessage> loaded = lane_.load(now);
   if (!loaded) return false;
-  leases_.add(*std::move(loaded));
+  const bool is_dead = loaded->is_dead;
+  const LeaseNumber number = leases_.add(*std::move(loaded));
+  if (is_dead) transfers_.push_back(number);
   return true;
 }
 
@@ -137,18 +163,30 @@ void ServedQueue::erase(LeaseNumber number) {
 }
 
 bool ServedQueue::lease_one(Now now) {
-  const std::optional<LeaseNumber> number = leases_.lease();
+  const std::optional<LeaseNumber> number = leases_.lease(now.mono);
   if (!number) return leases_.wants_more() && load(now);
   const Leases::Item& item = leases_.items().at(*number);
   if (is_outdated(*item.message, now)) {
     leases_.settle(item.holder, *number, LeaseOutcome::acknowledged, now.mono);
-    count_dropped(true);
+    count_dropped(item.message.get(), now);
     erase(*number);
     return true;
   }
-  if (item.deliveries > 1) ++totals_.redelivered;
-  send(item.holder,
-       {.kind = LeaseSignal::Kind::lease, .number = *number, .message = with_delivery_properties(item)});
+  if (item.attempts.deliveries > 1) ++totals_.redelivered;
+  send(item.holder, {.kind = LeaseSignal::Kind::lease,
+                     .number = *number,
+                     .outcome = leases_.needs_isolation(item) ? LeaseSignal::to_isolate : LeaseOutcome(),
+                     .message = with_delivery_properties(item)});
+  return true;
+}
+
+bool ServedQueue::hand_over_one(Now now) {
+  if (commit_ || !world_.node.router.has_route(queue_.successor_lane)) return false;
+  if (transfers_.empty()) lane_.unsubscribe(queue_.filter);
+  const std::optional<LeaseNumber> number = front(now);
+  if (!number) return false;
+  leases_.withdraw(*number);
+  transfers_.push_back(*number);
   return true;
 }
 
@@ -160,18 +198,33 @@ bool ServedQueue::is_outdated(const mqtt::Message& message, Now now) const {
 }
 
 bool ServedQueue::exceeds_limits(std::size_t more) const {
-  return (queue_.messages_max != 0 && leases_.items().size() + lane_.size() + more > queue_.messages_max) ||
+  return (queue_.messages_max != 0 && session_.inflight.size() + lane_.size() + more > queue_.messages_max) ||
          (queue_.bytes_max != 0 && leases_.bytes() + lane_.bytes() + more > queue_.bytes_max);
 }
 
-void ServedQueue::count_dropped(bool outdated) {
-  count_discard(world_.metrics, outdated ? Discard::expired : Discard::work_queue);
+void ServedQueue::count_dropped(const mqtt::Message* outdated, Now now) {
+  count_discard(world_.metrics, outdated != nullptr ? Discard::expired : Discard::work_queue);
   ++totals_.dropped;
+  if (outdated != nullptr && !outdated->expired(now.wall)) ++unreported_outdated_;
+  if (outdated == nullptr && queue_.holds_dead_letters) ++unreported_letters_;
 }
 
-bool ServedQueue::evict() {
+void ServedQueue::report_drops(Now now) {
+  if (unreported_outdated_ + unreported_letters_ == 0 || now.mono < report_at_) return;
+  report_at_ = now.mono + std::chrono::minutes(1);
+  if (const std::uint64_t count = std::exchange(unreported_outdated_, 0); count != 0)
+    world_.log.warning(
+        "queue '{}' has deleted {} messages that were not consumed within its data_retention_period",
+        queue_.name, count);
+  if (const std::uint64_t count = std::exchange(unreported_letters_, 0); count != 0)
+    world_.log.warning(
+        "queue '{}' is full and has dropped {} dead letters; to keep them, set dead_letter_overflow = refuse",
+        queue_.name, count);
+}
+
+bool ServedQueue::evict(Now now) {
   const bool evicted = lane_.evict();
-  if (evicted) count_dropped(false);
+  if (evicted) count_dropped(nullptr, now);
   return evicted;
 }
 
@@ -179,11 +232,13 @@ bool ServedQueue::drop_one(Now now) {
   const bool overflows = exceeds_limits(0);
   const bool drops_oldest = overflows && queue_.overflow == QueueOverflow::drop_oldest;
   // A QoS 0 message cannot be refused.
-  if (overflows && !drops_oldest && lane_.has_qos0()) return evict();
+  if (overflows && !drops_oldest && lane_.has_qos0()) return evict(now);
+  if (drops_oldest && lane_.has_parked_rows()) return evict(now);
   const std::optional<LeaseNumber> oldest = front(now);
-  if (!oldest) return drops_oldest && evict();
-  if (!drops_oldest && !is_outdated(*leases_.items().at(*oldest).message, now)) return false;
-  count_dropped(!drops_oldest);
+  if (!oldest) return drops_oldest && evict(now);
+  const mqtt::Message& message = *leases_.items().at(*oldest).message;
+  if (!drops_oldest && !is_outdated(message, now)) return false;
+  count_dropped(drops_oldest ? nullptr : &message, now);
   erase_waiting(*oldest);
   return true;
 }
@@ -191,11 +246,15 @@ bool ServedQueue::drop_one(Now now) {
 // ---------------------------------------------------------------- dead letters
 
 void ServedQueue::begin_transfer(Now now) {
-  if (!world_.node.router.has_route(queue_.partner_lane)) return;
+  const bool has_successor = !queue_.successor_lane.empty();
+  const std::string& target = has_successor ? queue_.successor_lane : queue_.partner_lane;
+  if (!world_.node.router.has_route(target)) return;
   RuleOutputs records;
-  for (const auto& [number, reason] : transfers_) {
-    const mqtt::Message& message = *leases_.items().at(number).message;
-    records.push_back(addressed_to_lane(queue_.partner_lane, message, reason, world_.next_message_id(), now));
+  for (const LeaseNumber number : transfers_) {
+    const Leases::Item& item = leases_.items().at(number);
+    const std::string_view reason =
+        has_successor ? std::string_view(item.dead_reason) : failure_reason(item.attempts);
+    records.push_back(addressed_to_lane(target, *item.message, reason, world_.next_message_id(), now));
   }
   submitted_ = records.size();
   commit_ = std::make_shared<Commit>(Commit::pending);
@@ -207,8 +266,20 @@ void ServedQueue::begin_transfer(Now now) {
   publishing_.submit(records, true, done, now);
 }
 
+/// One message stays, to find out when there is room again.
+void ServedQueue::postpone_transfer() {
+  commit_.reset();
+  if (!queue_.successor_lane.empty()) return;
+  for (const LeaseNumber number : std::span(transfers_).subspan(1)) {
+    lane_.park_dead(leases_.items().at(number));
+    leases_.erase(number);
+  }
+  transfers_.resize(1);
+}
+
 void ServedQueue::end_transfer() {
-  for (const Transfer& transfer : std::span(transfers_).first(submitted_)) erase(transfer.number);
+  lane_.resume_dead();
+  for (const LeaseNumber number : std::span(transfers_).first(submitted_)) erase(number);
   transfers_.erase(transfers_.begin(), transfers_.begin() + static_cast<std::ptrdiff_t>(submitted_));
   commit_.reset();
 }
@@ -218,7 +289,7 @@ void ServedQueue::end_transfer() {
 ServedQueue::LeaseStates ServedQueue::lease_states() const {
   LeaseStates states;
   for (const auto& [number, item] : leases_.items())
-    states[item.slot] = {number, leases_.is_waiting(number), item.deliveries};
+    states[item.slot] = {number, leases_.is_waiting(number), item.attempts.deliveries};
   return states;
 }
 
@@ -233,13 +304,21 @@ void ServedQueue::set_paused(bool paused) {
 
 QueueStats ServedQueue::stats() const {
   QueueStats result = totals_;
-  result.messages = leases_.items().size() + lane_.size();
+  result.messages = session_.inflight.size() + lane_.size();
   result.bytes = leases_.bytes() + lane_.bytes();
   result.inflight = leases_.leased();
   result.consumers = attachments_.size();
   result.full = exceeds_limits(1);
   if (!leases_.items().empty()) result.oldest_at = leases_.items().begin()->second.message->created_at();
+  result.oldest_at = lane_.reader().oldest_with(result.oldest_at);
+  result.parked = lane_.reader().summary();
   return result;
+}
+
+bool ServedQueue::is_idle() const {
+  return attachments_.empty() && session_.inflight.empty() && lane_.size() == 0 &&
+         lane_.reader().find_parked_keys() == nullptr && queue_.successor_lane.empty() &&
+         session_.dropped_count + unreported_outdated_ + unreported_letters_ == 0;
 }
 
 }  // namespace meshmq::broker

@@ -14,10 +14,12 @@ namespace meshmq::broker {
 class Publishing;
 
 /// Connects Leases to the lane and to the consumers' workers, and applies the queue's limits. Nothing here is
-/// stored: when the lane moves, consumers attach again and failure counts restart. Thread rule: one owner.
+/// stored: when the lane moves, consumers attach again and claim their leases, and failure counts restart.
+/// Thread rule: one owner.
 class ServedQueue {
  public:
-  /// `session` is the lane. Once that has left the registry, only serves() may be called.
+  /// `session` is the lane. Once that has left the registry, only serves() and dismiss_consumers() may be
+  /// called.
   ServedQueue(World& world, Publishing& publishing, LeaseOutbox& outbox, Session& session,
               const DeclaredQueue& queue);
   ServedQueue(const ServedQueue&) = delete;
@@ -29,11 +31,15 @@ class ServedQueue {
 
   void handle(WorkerAddress from, const LeaseSignal& signal, Now now);
   void node_down(std::uint16_t node);
+  /// Has them attach again at once, wherever the lane is now.
+  void dismiss_consumers();
   /// Does one slice of work; SessionRegistry::note_fed() asks for the next.
   void run(Now now);
   void tick(Now now);
 
   QueueStats stats() const;
+  /// It needs no tick() before something arrives.
+  bool is_idle() const;
 
   // --- for Backlogs
   struct LeaseState {
@@ -55,32 +61,32 @@ class ServedQueue {
     std::uint64_t received = 0;
     TimePoint heard_at{};
   };
-  /// A withdrawn message on its way to the dead letters. It is erased once they have committed it.
-  struct Transfer {
-    LeaseNumber number = 0;
-    std::string_view dead_reason{};  ///< a literal
-  };
   enum class Commit : std::uint8_t { pending, done, refused };
 
   void send(ConsumerId id, LeaseSignal signal);
   void detach(ConsumerId id, LeaseOutcome outcome);
   template <class Which>
   void detach_if(Which&& which);
-  void settle(const LeaseSignal& signal, Now now);
+  void settle(ConsumerId id, LeaseNumber number, LeaseOutcome outcome, Now now);
+  void handle_claim(const LeaseSignal& signal, Now now);
 
   /// These return false if there is nothing more to do for now.
   bool load(Now now);
   bool drop_one(Now now);
   bool lease_one(Now now);
+  bool hand_over_one(Now now);
 
   std::optional<LeaseNumber> front(Now now);
   bool is_outdated(const mqtt::Message& message, Now now) const;
   bool exceeds_limits(std::size_t more) const;
-  void count_dropped(bool outdated);
-  bool evict();
+  /// `outdated` is nullptr for an overflow.
+  void count_dropped(const mqtt::Message* outdated, Now now);
+  void report_drops(Now now);
+  bool evict(Now now);
   void erase(LeaseNumber number);
   void begin_transfer(Now now);
   void end_transfer();
+  void postpone_transfer();
 
   World& world_;
   Publishing& publishing_;
@@ -91,11 +97,18 @@ class ServedQueue {
   QueueLane lane_;
   Leases leases_;
   std::map<ConsumerId, Attachment> attachments_;
-  std::vector<Transfer> transfers_;
+  std::unordered_map<std::uint64_t, LeaseNumber> inherited_;  ///< by message ID
+  TimePoint claims_end_at_{};
+  /// Withdrawn messages on their way to the dead letters or a successor. They are erased once committed
+  /// there.
+  std::vector<LeaseNumber> transfers_;
   std::size_t submitted_ = 0;       ///< the transfers at the front that `commit_` is about
   std::shared_ptr<Commit> commit_;  ///< shared with a completion that may outlive this object
   bool paused_ = false;
   QueueStats totals_;
+  std::uint64_t unreported_outdated_ = 0;
+  std::uint64_t unreported_letters_ = 0;
+  TimePoint report_at_{};
 };
 
 }  // namespace meshmq::broker

@@ -38,7 +38,7 @@ MessageQueue::Level& MessageQueue::find_or_add(std::uint16_t priority) {
 
 MessageQueue::Level& MessageQueue::next_of_several() {
   constexpr std::uint32_t credit_per_step = 10;
-  MESHMQ_ASSERT(!empty(), "the queue is empty");
+  MESHMQ_ASSERT(size() != parked_size(), "the queue is empty");
   const auto ready = [](const Level& level) { return level.size() != 0 && level.credit != 0; };
   if (std::ranges::none_of(levels_, ready)) {
     for (Level& level : levels_) level.credit = (std::uint32_t{level.priority} + 1) * credit_per_step;
@@ -80,6 +80,8 @@ Removed MessageQueue::evict(std::uint16_t priority) {
 Removed MessageQueue::evict() {
   MESHMQ_ASSERT(!empty(), "nothing to evict");
   const bool qos0 = has_qos0();
+  if (parked_ && parked_->index.qos0_count() != 0) return {count_out(parked_->index.take_qos0())};
+  if (!qos0 && parked_size() != 0) return {count_out(parked_->index.take_first())};
   return evict(*std::find_if(levels_.rbegin(), levels_.rend(), [&](const Level& level) {
     return qos0 ? level.has_qos0() : level.size() != 0;
   }));
@@ -106,11 +108,13 @@ std::vector<Removed> MessageQueue::take_expired(WallMillis now, std::size_t page
   for_each([&](const Outgoing& queued) {
     earliest_expiry_ = std::min(earliest_expiry_, expiry_time(*queued.message));
   });
+  const auto sweep = [&](PagedIndex& index) {
+    for (const QueueEntry& entry : index.take_expired(now, paged_max)) expired.push_back({count_out(entry)});
+    earliest_expiry_ = std::min(earliest_expiry_, index.earliest_expiry());
+  };
+  if (parked_) sweep(parked_->index);
   for (Level& level : levels_) {
-    if (!level.paged) continue;
-    for (const QueueEntry& entry : level.paged->take_expired(now, paged_max))
-      expired.push_back({count_out(entry)});
-    earliest_expiry_ = std::min(earliest_expiry_, level.paged->earliest_expiry());
+    if (level.paged) sweep(*level.paged);
   }
   return expired;
 }
@@ -152,6 +156,10 @@ void MessageQueue::push_paged(Level& level, const QueueEntry& entry) {
   MESHMQ_ASSERT(entry.row != 0, "only a message with a row can be paged out");
   if (!level.paged) level.paged = std::make_unique<PagedIndex>();
   level.paged->insert(entry);
+  count_in(entry);
+}
+
+void MessageQueue::count_in(const QueueEntry& entry) {
   ++paged_size_;
   paged_bytes_ += entry.bytes + sizeof(Outgoing);
   earliest_expiry_ = std::min(earliest_expiry_, entry.expires_at);
@@ -187,6 +195,7 @@ bool MessageQueue::page_in(const Outgoing& outgoing) {
 }
 
 std::optional<QueueEntry> MessageQueue::take_paged(RowNumber row) {
+  if (const auto entry = parked_ ? parked_->index.take(row) : std::nullopt) return count_out(*entry);
   for (Level& level : levels_) {
     if (const auto entry = level.paged ? level.paged->take(row) : std::nullopt) return count_out(*entry);
   }
@@ -195,6 +204,8 @@ std::optional<QueueEntry> MessageQueue::take_paged(RowNumber row) {
 
 std::vector<PagedIndex> MessageQueue::take_indexes() {
   std::vector<PagedIndex> indexes;
+  if (parked_size() != 0) indexes.push_back(std::move(parked_->index));
+  parked_.reset();
   for (Level& level : levels_) {
     if (level.has_paged()) indexes.push_back(std::move(*level.paged));
     level.paged.reset();
@@ -202,6 +213,26 @@ std::vector<PagedIndex> MessageQueue::take_indexes() {
   paged_size_ = 0;
   paged_bytes_ = 0;
   return indexes;
+}
+
+// ---------------------------------------------------------------- parking
+
+void MessageQueue::begin_parking(std::shared_ptr<ParkedKeys> keys) {
+  parked_ = std::make_unique<Parked>();
+  parked_->keys = std::move(keys);
+}
+
+void MessageQueue::push_parked(const QueueEntry& entry) {
+  parked_->index.insert(entry);
+  count_in(entry);
+}
+
+void MessageQueue::unpark_all() {
+  MESHMQ_ASSERT(resident_size_ == 0, "resident messages would overtake the parked ones");
+  std::exchange(parked_->index, {}).scan(0, [this](const QueueEntry& entry) {
+    push_paged(count_out(entry), levels_.empty() ? QueuePriorities::lowest : levels_.front().priority);
+    return true;
+  });
 }
 
 }  // namespace meshmq::broker

@@ -21,6 +21,8 @@
 
 namespace meshmq::broker {
 
+class ParkedKeys;
+
 /// A message that was evicted or has expired.
 struct Removed {
   QueueEntry entry;
@@ -43,7 +45,8 @@ class MessageQueue {
   static std::size_t bytes_of(const mqtt::Message& message) { return message.footprint() + sizeof(Outgoing); }
   bool has_qos0(std::uint16_t priority) const;
   bool has_qos0() const {
-    return std::ranges::any_of(levels_, [](const Level& level) { return level.has_qos0(); });
+    return (parked_ && parked_->index.qos0_count() != 0) ||
+           std::ranges::any_of(levels_, [](const Level& level) { return level.has_qos0(); });
   }
 
   /// The level must have no paged-out messages.
@@ -54,7 +57,7 @@ class MessageQueue {
   }
   /// What pop() returns next; nullptr: the queue is empty, or that message is paged out.
   const Outgoing* peek() {
-    if (empty()) return nullptr;
+    if (resident_size_ == 0) return nullptr;
     const Level& level = next();
     return level.resident.empty() ? nullptr : &level.resident[0];
   }
@@ -112,13 +115,27 @@ class MessageQueue {
   std::optional<QueueEntry> take_paged(RowNumber row);
   /// Leaves only the resident messages.
   std::vector<PagedIndex> take_indexes();
-  /// Calls visit(index, number of resident messages) for each level with paged-out messages.
+  /// Calls visit(index, number of resident messages) for the parked messages, and for each level with
+  /// paged-out ones.
   template <class Visit>
   void for_each_index(Visit&& visit) const {
+    if (parked_size() != 0) visit(parked_->index, std::size_t{0});
     for (const Level& level : levels_) {
       if (level.has_paged()) visit(*level.paged, level.resident.size());
     }
   }
+
+  // --- parking, for lanes: see LaneReader. A parked message counts as paged out, but is in no level.
+  std::size_t parked_size() const { return parked_ ? parked_->index.size() : 0; }
+  /// Both are nullptr outside begin_parking() and end_parking().
+  const PagedIndex* parked_index() const { return parked_ ? &parked_->index : nullptr; }
+  ParkedKeys* parked_keys() const { return parked_ ? parked_->keys.get() : nullptr; }
+  void begin_parking(std::shared_ptr<ParkedKeys> keys);
+  /// No message may be parked.
+  void end_parking() { parked_.reset(); }
+  void push_parked(const QueueEntry& entry);
+  /// Returns the parked messages to the queue, which must have no resident ones.
+  void unpark_all();
 
   // --- backpressure: a connected client that does not keep up
   bool is_behind() const { return behind_since_ != TimePoint{}; }
@@ -149,6 +166,11 @@ class MessageQueue {
     bool has_qos0() const { return resident.qos0_count() != 0 || (paged && paged->qos0_count() != 0); }
   };
 
+  struct Parked {
+    PagedIndex index{};
+    std::shared_ptr<ParkedKeys> keys{};
+  };
+
   Level& level_of(std::uint16_t priority) {
     return levels_.size() == 1 && levels_.front().priority == priority ? levels_.front()
                                                                        : find_or_add(priority);
@@ -172,10 +194,12 @@ class MessageQueue {
     resident_bytes_ -= bytes_of(*outgoing.message);
     return std::move(outgoing);
   }
+  void count_in(const QueueEntry& entry);
   QueueEntry count_out(const QueueEntry& entry);
   Removed evict(Level& level);
 
   std::vector<Level> levels_;  ///< the highest priority first
+  std::unique_ptr<Parked> parked_;
   std::size_t resident_size_ = 0;
   std::size_t resident_bytes_ = 0;
   std::size_t paged_size_ = 0;

@@ -155,7 +155,7 @@ struct Session {
   }
   /// Frees the memory of a past burst. Called periodically.
   void trim() {
-    if (!has_waiting()) queue.reset();
+    if (queue && queue->empty() && !queue->parked_keys()) queue.reset();
     inflight.trim();
     awaiting_rel.trim();
   }

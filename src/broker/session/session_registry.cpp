@@ -40,6 +40,7 @@ std::unique_ptr<Session> SessionRegistry::extract(Session& session) {
   if (session.listed) listed_balance_ -= static_cast<std::ptrdiff_t>(session.subscription_count());
   session.listed = false;
   if (session.kind == SessionKind::lane) lanes_.erase(session.client_id.str());
+  note_fed(session);
   return std::unique_ptr<Session>(&session);
 }
 
@@ -56,7 +57,7 @@ Session& SessionRegistry::adopt(std::unique_ptr<Session> session) {
   if (on_adopt) on_adopt(*session);
   if (session->kind == SessionKind::lane) {
     lanes_.insert(session->client_id.str());
-    lanes_changed_ = true;
+    note_lane_fed(session->client_id);
   }
   return *session.release();
 }

@@ -59,6 +59,15 @@ constexpr Key queue_table[] = {
      queue_field,
      {},
      "refuse drop_oldest"},
+    {"queue.*.dead_letter_overflow",
+     Type::word,
+     at_once,
+     "",
+     "Whether failed messages stay in this queue or replace its oldest dead letters when those are at their "
+     "limit; drop_oldest if unset",
+     queue_field,
+     {},
+     "refuse drop_oldest"},
 };
 
 }  // namespace

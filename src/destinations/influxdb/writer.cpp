@@ -69,6 +69,11 @@ class InfluxProtocol final : public HttpProtocol {
 
   std::optional<http::Request> probe() const override { return empty_; }
 
+  bool is_overloaded(const http::Response& response) const override {
+    const auto says = [&](std::string_view text) { return response.body.find(text) != std::string::npos; };
+    return response.status == 500 && (says("cache-max-memory-size") || says("timeout"));
+  }
+
  private:
   /// A point replaces another with the same series and time. That makes a retry harmless, but two messages
   /// within a millisecond need different times, which Record::nanos provides.

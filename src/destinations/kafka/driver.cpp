@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <set>
 
 #include "db/driver.hpp"
@@ -83,6 +84,7 @@ class KafkaConnection final : public Connection {
     static_cast<void>(take_events());
     last_error_.clear();
     outcome_ = {};
+    if (expects_locks() && fail_leaderless(rows)) return {};
     const std::size_t known_topics = topics_.size();
     for (Write& row : rows) {
       if (outcome_) outcome_ = produce(row);
@@ -143,6 +145,47 @@ class KafkaConnection final : public Connection {
         rd_kafka_metadata(producer_.get(), 0, nullptr, &metadata, static_cast<int>(limit.count()));
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR) rd_kafka_metadata_destroy(metadata);
     return code == RD_KAFKA_RESP_ERR_NO_ERROR;
+  }
+
+  /// Spares the producer a timeout, during which it would write nothing else. Returns whether there were any.
+  bool fail_leaderless(std::span<Write> rows) {
+    std::map<std::string, std::vector<bool>> topics;
+    bool found = false;
+    for (Write& row : rows) {
+      if (row.values.size() < first_header || !is_topic_name(field_or(row, topic_field))) continue;
+      const auto [topic, is_new] = topics.try_emplace(std::string(field_or(row, topic_field)));
+      if (is_new && network().time_left() > options().timeout / 2)
+        topic->second = leaderless_partitions(topic->first);
+      const std::string_view key = field_or(row, key_field, row.key);
+      if (key.empty() || topic->second.empty()) continue;
+      const std::int32_t partition = rd_kafka_msg_partitioner_murmur2(
+          nullptr, key.data(), key.size(), static_cast<std::int32_t>(topic->second.size()), nullptr, nullptr);
+      if (!topic->second[static_cast<std::size_t>(partition)]) continue;
+      row.fail_as(Write::State::unavailable,
+                  "topic " + topic->first + ": partition " + std::to_string(partition) + " has no leader");
+      found = true;
+    }
+    return found;
+  }
+
+  /// By number; empty if that is unknown.
+  std::vector<bool> leaderless_partitions(const std::string& name) {
+    const Owned<rd_kafka_topic_t, rd_kafka_topic_destroy> topic(
+        rd_kafka_topic_new(producer_.get(), name.c_str(), nullptr));
+    const rd_kafka_metadata_t* metadata = nullptr;
+    const auto limit = static_cast<int>(std::min(Duration(500), options().timeout / 4).count());
+    if (!topic ||
+        rd_kafka_metadata(producer_.get(), 0, topic.get(), &metadata, limit) != RD_KAFKA_RESP_ERR_NO_ERROR)
+      return {};
+    std::vector<bool> leaderless(
+        metadata->topic_cnt == 1 ? static_cast<std::size_t>(metadata->topics->partition_cnt) : 0);
+    for (std::size_t i = 0; i < leaderless.size(); ++i) {
+      const rd_kafka_metadata_partition& one = metadata->topics->partitions[i];
+      if (const auto id = static_cast<std::size_t>(one.id); id < leaderless.size())
+        leaderless[id] = one.leader < 0;
+    }
+    rd_kafka_metadata_destroy(metadata);
+    return leaderless;
   }
 
   Result<void> produce(Write& row) {
@@ -219,6 +262,7 @@ class KafkaConnection final : public Connection {
     } else if (message.err == RD_KAFKA_RESP_ERR__PURGE_QUEUE) {
       outcome_ = fail(Errc::timed_out, std::string("topic ") + rd_kafka_topic_name(message.rkt) + ": " +
                                            timeout().value().message);
+      static_cast<Write*>(message._private)->fail_as(Write::State::unavailable, outcome_.error().message);
     } else if (outcome_ || !blames_record(message.err)) {
       outcome_ = fail(
           blames_record(message.err) ? Errc::invalid_argument : Errc::refused,

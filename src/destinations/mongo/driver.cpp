@@ -158,6 +158,12 @@ bool is_refusal(const bson_error_t& error) {
   return error.domain == MONGOC_ERROR_QUERY && !is_election(error.code);
 }
 
+/// An unreachable shard, a lock, a write conflict, a full disk, or a rate limit.
+bool is_transient(std::int64_t code) {
+  constexpr std::int64_t codes[] = {6, 7, 24, 89, 112, 133, 14031, 16500};
+  return std::ranges::count(codes, code) != 0;
+}
+
 Document insert_options(const std::string& concern) {
   std::int32_t members = 0;
   std::from_chars(concern.data(), concern.data() + concern.size(), members);
@@ -354,11 +360,14 @@ class MongoConnection final : public Connection {
     const auto code = number_at(reply, "writeErrors.0.code");
     const bool is_durable = !number_at(reply, "writeConcernErrors.0.code");
     bson_destroy(&reply);
+    if (!done && !code && count == 0 && is_refusal(error) && is_transient(error.code))
+      return fail(partly_down, error.message);
     if (!done && (!code || is_election(*code) || !is_durable || count >= inserts.size()))
       return is_refusal(error) ? fail(Errc::refused, error.message) : failure(error);
     for (const Insert& insert : done ? inserts : inserts.first(count))
       insert.row->state = Write::State::written;
     if (done) return inserts.size();
+    if (is_transient(code.value_or(0))) return fail(partly_down, error.message);
     if (!blames_document(code.value_or(0))) return fail(Errc::refused, error.message);
     const auto repeated = code == MONGOC_ERROR_DUPLICATE_KEY
                               ? is_repetition(collection.get(), inserts[count], error.message)

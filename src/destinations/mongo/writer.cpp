@@ -65,7 +65,7 @@ class MongoAdvice {
 }  // namespace
 
 Result<DestinationPtr> make_mongo_destination(const Setup& setup) {
-  db::Options options = database_options(setup.config, rule::mongo_kind);
+  db::Options options = with_inquiry_connection(database_options(setup.config, rule::mongo_kind));
   options.group = setup.config["replica_set"].text();
   options.type = options.group.empty() ? "single" : "rs";
   options.mongo = {.auth_source = std::string(setup.config["auth_source"].text()),

@@ -71,6 +71,9 @@ tl::unexpected<Error> write_error(MYSQL_STMT* statement) {
   constexpr unsigned check_violated = 3819;  // MySQL 8
   const unsigned code = mysql_stmt_errno(statement);
   if (code == ER_LOCK_DEADLOCK) return fail(deadlock, mysql_stmt_error(statement));
+  if (code == ER_LOCK_WAIT_TIMEOUT || code == ER_RECORD_FILE_FULL || code == ER_DISK_FULL)
+    return fail(partly_down, mysql_stmt_error(statement));
+  if (code == ER_USER_LIMIT_REACHED) return fail(Errc::unreachable, mysql_stmt_error(statement));
   if (code == ER_OPTION_PREVENTS_STATEMENT || code == ER_READ_ONLY_MODE ||
       code == ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION)
     return fail(read_only, mysql_stmt_error(statement));
@@ -239,6 +242,7 @@ class MysqlConnection final : public Connection {
   Result<void> write_rows(std::span<Write> rows) override {
     const auto watch = watch_tls();
     if (packet_bytes_max_ == 0 && !read_settings()) return connection_error();
+    if (!limit_lock_waits()) return connection_error();
     // A table may be altered at any time.
     if (const auto now = std::chrono::steady_clock::now(); now >= plans_expire_at_) {
       plans_.clear();
@@ -249,7 +253,7 @@ class MysqlConnection final : public Connection {
     auto done = write_groups(groups);
     const bool is_usable =
         !done && (done.error().code == Errc::refused || done.error().code == Errc::invalid_argument ||
-                  done.error().code == read_only);
+                  done.error().code == read_only || done.error().code == partly_down);
     if (is_usable && groups.size() > 1 && mysql_rollback(handle_.get()) != 0)
       return fail(Errc::unreachable, mysql_error(handle_.get()));
     return done;
@@ -262,6 +266,13 @@ class MysqlConnection final : public Connection {
     const bool is_running = MysqlConnection(options(), side).finds_busy(session_);
     thread_network = own;
     return is_running;
+  }
+
+  /// MySQL waits for at least a second. Servers that lack the variable do without it.
+  bool limit_lock_waits() {
+    if (std::exchange(impatient_, expects_locks()) == expects_locks()) return true;
+    const std::string limit = std::string("set innodb_lock_wait_timeout = ") + (expects_locks() ? "0" : "2");
+    return mysql_query(handle_.get(), limit.c_str()) == 0 || is_about_statement(mysql_errno(handle_.get()));
   }
 
   bool finds_busy(const MysqlSession& other) {
@@ -297,7 +308,8 @@ class MysqlConnection final : public Connection {
 
   /// Some errors roll back the whole transaction, and only the next answer tells.
   bool is_in_transaction(const Error& error) {
-    if (error.code != Errc::refused && error.code != Errc::invalid_argument && error.code != Errc::timed_out)
+    if (error.code != Errc::refused && error.code != Errc::invalid_argument &&
+        error.code != Errc::timed_out && error.code != partly_down)
       return false;
     return mysql_query(handle_.get(), "do 0") == 0 && (handle_->server_status & SERVER_STATUS_IN_TRANS) != 0;
   }
@@ -503,6 +515,7 @@ class MysqlConnection final : public Connection {
   std::vector<MYSQL_BIND> binds_;
   std::vector<std::uint64_t> numbers_;
   MysqlSession session_;
+  std::optional<bool> impatient_;
   bool reordered_ = false;  ///< group() has moved a row of this write
   bool strict_ = false;
   std::size_t packet_bytes_max_ = 0;

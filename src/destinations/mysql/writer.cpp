@@ -6,7 +6,8 @@
 namespace meshmq::sinks {
 
 Result<DestinationPtr> make_mysql_destination(const Setup& setup) {
-  return make_database(setup, rule::mysql_kind, database_options(setup.config, rule::mysql_kind));
+  return make_database(setup, rule::mysql_kind,
+                       with_inquiry_connection(database_options(setup.config, rule::mysql_kind)));
 }
 
 }  // namespace meshmq::sinks

@@ -40,9 +40,10 @@ tl::unexpected<Error> write_error(const PGresult* result) {
   const bool of_row = state.starts_with("23") || state.starts_with("44") || state.starts_with("54");
   const bool of_statement = state == "42601" || state == "42P02" || state == "42P08" || state == "42P18";
   const char* const message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
-  return fail(state == "40P01"         ? deadlock
-              : of_row || of_statement ? Errc::invalid_argument
-                                       : errc_of(sqlstate),
+  return fail(state == "40P01"                       ? deadlock
+              : state == "55P03" || state == "40001" ? partly_down
+              : of_row || of_statement               ? Errc::invalid_argument
+                                                     : errc_of(sqlstate),
               std::string(message != nullptr ? message : "error") + " (SQLSTATE " + state + ")");
 }
 
@@ -109,13 +110,16 @@ class PgsqlConnection final : public Connection {
 
   Result<void> write_rows(std::span<Write> rows) override {
     takes_lock_ = std::exchange(serializes_, false);
+    impatient_ = expects_locks();
     const bool had_formats = !formats_.empty();
     auto done = write_transaction(rows);
     const bool has_bad_row = !done && done.error().code == Errc::invalid_argument;
     // A column may have changed to or from bytea since its statement was described.
     if (has_bad_row || formats_.size() > statements_max) formats_.clear();
-    if (!has_bad_row) return done;
-    if (rows.size() == 1) return had_formats ? write_transaction(rows) : done;
+    const bool has_locked_row = !done && done.error().code == partly_down;
+    if (!has_bad_row && !has_locked_row) return done;
+    impatient_ = impatient_ || has_locked_row;
+    if (rows.size() == 1) return had_formats && has_bad_row ? write_transaction(rows) : done;
     // Savepoints do not help with a deferred constraint.
     if (failed_at_commit_ || Clock::now() < network().hints().no_transaction_blocks_until.load()) return done;
     return write_around_bad_rows(rows);
@@ -145,9 +149,9 @@ class PgsqlConnection final : public Connection {
 
   bool is_committing() const { return unanswered_ == 0; }
 
-  /// Ends at the server's first byte, so it does not wait for a free connection.
+  /// Only asks whether the server offers TLS, which begins no session.
   bool server_responds(Network& side) const {
-    const Owned<PGconn, PQfinish> probe(start(server_, address_));
+    const Owned<PGconn, PQfinish> probe(start(server_, address_, "require"));
     auto state = PQstatus(probe.get()) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
     while (state == PGRES_POLLING_WRITING && side.wait(PQsocket(probe.get()), POLLOUT))
       state = PQconnectPoll(probe.get());
@@ -170,7 +174,11 @@ class PgsqlConnection final : public Connection {
 
   /// The key of the lock is "meshmq" in ASCII.
   bool send_preamble() {
-    return send_deadline() && (!takes_lock_ || send("select pg_advisory_xact_lock(120282495348081)", {}));
+    // The server looks for a deadlock after one second.
+    const Duration patience = impatient_ ? Duration(2) : std::min(Duration(1500), options().timeout / 2);
+    const std::string lock_timeout = std::to_string(patience.count());
+    return send_deadline() && (!takes_lock_ || send("select pg_advisory_xact_lock(120282495348081)", {})) &&
+           send("select set_config('lock_timeout', $1, true)", {lock_timeout.c_str()});
   }
 
   /// A pipeline is one transaction. It parses its statements itself: behind a pooler the next transaction may
@@ -187,11 +195,15 @@ class PgsqlConnection final : public Connection {
   /// without an earlier rejection share savepoints, until one of them turns out to be bad.
   Result<void> write_around_bad_rows(std::span<Write> rows) {
     if (auto allowed = try_transaction_block(); !allowed) return allowed;
-    bool shares = suspects_.any();
+    bool shares = suspects_.any() && !impatient_;
     while (!rows.empty()) {
       const Steps steps = first_steps(rows, shares);
       auto done = write_with_savepoints(steps);
       if (!done && done.error().code == Errc::invalid_argument && std::exchange(shares, false)) continue;
+      // The caller leaves out the later rows of the keys that are blocked.
+      if (!done && done.error().code == partly_down &&
+          std::ranges::count(rows, Write::State::unavailable, &Write::state) != 0)
+        return {};
       if (!done || network().time_left() < options().timeout / 2) return done;
       rows = {steps.back().end(), rows.end()};
     }
@@ -253,7 +265,10 @@ class PgsqlConnection final : public Connection {
       const auto result = receive();
       if (result) continue;
       const Errc code = result.error().code;
-      if (code != Errc::invalid_argument && code != Errc::refused) return error_of(result);
+      if (code != Errc::invalid_argument && code != Errc::refused && code != partly_down)
+        return error_of(result);
+      if (code == partly_down && impatient_)
+        step[0].fail_as(Write::State::unavailable, result.error().message);
       if (code == Errc::invalid_argument && step.size() == 1) {
         rejected.emplace_back(step.data(), result.error().message);
         suspects_.set(suspect_bit(step[0]));
@@ -395,7 +410,7 @@ class PgsqlConnection final : public Connection {
     }
   }
 
-  PGconn* start(const Server& server, const std::string& address) const {
+  PGconn* start(const Server& server, const std::string& address, const char* mode) const {
     const TlsOptions& tls = options().tls;
     const auto speaks = [&](const char* version) { return tls.versions.find(version) != std::string::npos; };
     const std::pair<const char*, std::string> settings[] = {
@@ -409,7 +424,7 @@ class PgsqlConnection final : public Connection {
         {"application_name", "meshmq"},
         {"target_session_attrs", options().user == "sink" ? "read-write" : "any"},
         {"gssencmode", "disable"},
-        {"sslmode", ssl_mode(tls)},
+        {"sslmode", mode},
         {"sslrootcert", tls.verify ? tls.cacertfile : ""},
         {"sslcert", tls.certfile},
         {"sslkey", tls.keyfile},
@@ -426,7 +441,7 @@ class PgsqlConnection final : public Connection {
   }
 
   Result<void> connect(const Server& server, const std::string& address) {
-    handle_.reset(start(server, address));
+    handle_.reset(start(server, address, ssl_mode(options().tls)));
     if (PQstatus(handle_.get()) == CONNECTION_BAD) return last_error();
     server_ = server;
     address_ = address;
@@ -468,6 +483,7 @@ class PgsqlConnection final : public Connection {
   bool failed_at_commit_ = false;  ///< of the last error
   std::bitset<65536> suspects_;    ///< hashes of the clients that have had a bad row
   bool has_savepoints_ = false;
+  bool impatient_ = false;   ///< with locks, in the current write
   bool serializes_ = false;  ///< the next write
   bool takes_lock_ = false;  ///< the current write
   /// Of the row that is being sent.

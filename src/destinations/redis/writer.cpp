@@ -6,7 +6,7 @@
 namespace meshmq::sinks {
 
 Result<DestinationPtr> make_redis_destination(const Setup& setup) {
-  db::Options options = database_options(setup.config, rule::redis_kind);
+  db::Options options = with_inquiry_connection(database_options(setup.config, rule::redis_kind));
   options.type = setup.config["redis_type"].text();
   options.database = std::to_string(setup.config["database"].integer());
   options.group = setup.config["sentinel"].text();

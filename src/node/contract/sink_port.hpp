@@ -18,6 +18,7 @@ struct SinkWrite {
   std::vector<mqtt::MessagePtr> records{};
   /// For each record, whether later ones are written although it has failed. Empty: for none.
   std::vector<bool> skippable{};
+  bool was_parked = false;  ///< the records are likely to fail again
 };
 
 /// Never calls back from within a call.

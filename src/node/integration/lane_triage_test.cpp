@@ -50,18 +50,22 @@ class LaneTriageTest : public ::testing::Test {
   Ids arrived;
   Ids dead;
   std::size_t attempts = 0;
+  std::vector<broker::ParkRequest> parked;
+
+  void unpark(broker::Attempts history) { triage.add({parked.back().records, {history}}, parked.size()); }
 
  private:
   bool step() {
-    if (!lane_.empty() && triage.wants_more()) {
+    if (!lane_.empty() && triage.ask_for_more()) {
       for (std::size_t i = 0; i < evidence.options.batch_size && !lane_.empty(); ++i, lane_.pop_front())
-        triage.add({lane_.front()});
+        triage.add({{lane_.front()}}, parked.size());
     }
     const std::optional<SinkWrite> write = triage.next(now_);
     if (write) triage.settle(offer(*write), now_);
     const LaneTriage::Settled settled = triage.take_settled();
     for (const mqtt::MessagePtr& record : settled.written) arrived.push_back(record->id());
     for (const SetAside& one : settled.set_aside) dead.push_back(one.record->id());
+    parked.insert(parked.end(), settled.parked.begin(), settled.parked.end());
     return write.has_value();
   }
 
@@ -92,7 +96,7 @@ TEST_F(LaneTriageTest, SetsAsideFewRejectedRecordsWithoutAnotherAttempt) {
 }
 
 TEST_F(LaneTriageTest, KeepsTheBacklogAndItsOrderWhileEverythingFails) {
-  for (const rule::Outcome outcome : {retry, rejected, failed, unanswered}) {
+  for (const rule::Outcome outcome : {retry, rejected, failed, overloaded}) {
     const std::size_t before = arrived.size();
     answer_up_to(UINT64_MAX, outcome);
     queue(600);
@@ -116,7 +120,9 @@ TEST_F(LaneTriageTest, OtherClientsPassAFailingRecordAndItsOwnClientWaits) {
   EXPECT_EQ(arrived, range(4, 1003));
   EXPECT_FALSE(triage.is_failing());
   arrived.clear();
-  run(6);
+  run(12);
+  EXPECT_EQ(dead, Ids{});
+  run(4);
   EXPECT_EQ(dead, Ids{1});
   EXPECT_EQ(arrived, (Ids{2, 3}));
 }
@@ -134,7 +140,7 @@ TEST_F(LaneTriageTest, ABriefFailureOfOneRecordCostsNothing) {
 TEST_F(LaneTriageTest, TheOnlyClientGetsPastItsFailingRecordsInOrder) {
   answer = [](std::uint64_t id) { return id % 10 == 1 ? failed : written; };
   queue(1000);
-  run(13);
+  run(23);
   EXPECT_EQ(dead.size(), 100U);
   EXPECT_EQ(arrived.size(), 900U);
   EXPECT_TRUE(std::ranges::is_sorted(arrived));
@@ -146,7 +152,9 @@ TEST_F(LaneTriageTest, ABrokenActionDoesNotHoldUpAnother) {
     queue(1, std::to_string(client), "broken");
     queue(1, std::to_string(client));
   }
-  run(20);
+  run(29);
+  EXPECT_EQ(dead, Ids{});
+  run(16);
   EXPECT_EQ(dead.size(), 400U);
   EXPECT_EQ(arrived.size(), 400U);
 }
@@ -180,6 +188,41 @@ TEST_F(LaneTriageTest, OtherFailuresOutlastRejectAfterUnlessTheActionIsGone) {
   EXPECT_EQ(dead, range(1, 100));
 }
 
+TEST_F(LaneTriageTest, AnOutageOfOneKeyParksItUntilItHasLastedADay) {
+  answer_up_to(1, unavailable);
+  queue(3);
+  queue(2, "b");
+  run(1);
+  EXPECT_EQ(arrived, (Ids{4, 5}));
+  EXPECT_EQ(parked.at(0).records.size(), 3U);
+  unpark({.deliveries = 99, .failures = LaneTriage::parked_failures_max - 1});
+  run(1);
+  EXPECT_EQ(parked.at(1).delay, KeyRetries::delay_max);
+  EXPECT_FALSE(triage.is_failing());
+  unpark(parked.at(1).attempts);
+  run(40);
+  EXPECT_EQ(dead, Ids{1});
+  EXPECT_EQ(arrived, (Ids{4, 5, 2, 3}));
+}
+
+TEST_F(LaneTriageTest, ABatchInTransitLosesTheRecordsThatTheWorkerParks) {
+  answer_up_to(1, unanswered);
+  queue(2);
+  run(1);
+  triage.add({{parked.at(0).records.at(1)}}, 0);
+  run(2);
+  EXPECT_EQ(arrived, Ids{});
+}
+
+TEST_F(LaneTriageTest, BeyondTheRecordsForComparisonAFailingClientIsParked) {
+  answer_up_to(LaneTriage::records_max, failed);
+  queue(LaneTriage::records_max);
+  queue(1, "b");
+  run(4);
+  EXPECT_EQ(arrived, Ids{LaneTriage::records_max + 1});
+  EXPECT_EQ(parked.at(0).shown.name, "a");
+}
+
 TEST_F(LaneTriageTest, FallbacksDoNotWait) {
   answer_up_to(100, rejected);
   queue(100, "a", "post", "{}");
@@ -203,6 +246,7 @@ TEST_F(LaneTriageTest, WithoutRoomForDeadLettersARecordWaitsForItsCorrection) {
   run(600);
   EXPECT_EQ(arrived, range(2, 6));
   answer_up_to(0, rejected);
+  unpark(parked.at(0).attempts);
   run(2);
   EXPECT_EQ(arrived.back(), 1U);
   EXPECT_TRUE(dead.empty());

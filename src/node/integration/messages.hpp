@@ -61,6 +61,9 @@ struct LaneProgress {
   std::vector<SetAside> set_aside{};
   bool wants_more = false;
   bool released = false;  ///< the lease ends, and its other records stay in the lane
+  std::vector<broker::ParkRequest> parked{};
+  bool wants_retries = true;       ///< of parked keys
+  std::uint64_t batches_seen = 0;  ///< of this lease; one more may be on its way
 };
 /// See Integration::receive(). Answered by ReceivedDone.
 struct Received {
@@ -114,6 +117,7 @@ struct LaneState {
   std::size_t bytes = 0;
   WallMillis oldest_at = 0;  ///< 0: unknown, or empty
   bool storing_dead_letters = false;
+  broker::ParkedSummary parked{};
 
   friend bool operator==(const LaneState&, const LaneState&) = default;
 };
@@ -125,7 +129,8 @@ struct LanesListed {
 struct LaneBatch {
   std::string lane;
   std::uint64_t lease = 0;  ///< rises whenever the worker starts again at the front of the lane
-  std::vector<mqtt::MessagePtr> records;
+  broker::LentRecords lent;
+  std::uint64_t parks_seen = 0;  ///< the ParkRequests of this lease that the worker had applied
 };
 /// See PresencePort.
 struct PresenceChanged {

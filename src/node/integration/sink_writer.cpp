@@ -20,14 +20,28 @@ void SinkWriter::run(const rule::Resource* resource, Now now) {
       resource_->config == resource->config)
     return;
   if (resource != nullptr) {
+    // The change may be what ends a write that hangs.
+    const Duration wait = std::chrono::seconds(resource_ && !unreachable_ ? 5 : 0);
     resource_ = *resource;
-    return restart(now);
+    return reopen_within(wait, now);
   }
   if (std::exchange(resource_, std::nullopt)) context_.port->close(status_.id);
   for (auto it = lanes_.begin(); it != lanes_.end();) give_up((it++)->first);
 }
 
 void SinkWriter::restart(Now now) {
+  reopen_within(std::chrono::seconds(30), now);
+}
+
+void SinkWriter::reopen_within(Duration wait, Now now) {
+  reopen_by_ = std::min(reopen_by_.value_or(TimePoint::max()), now.mono + wait);
+  reopen_if_due(now);
+}
+
+void SinkWriter::reopen_if_due(Now now) {
+  const auto is_writing = [](const auto& lane) { return lane.second.triage.is_writing(); };
+  if (!reopen_by_ || (now.mono < *reopen_by_ && std::ranges::any_of(lanes_, is_writing))) return;
+  reopen_by_.reset();
   if (!resource_) return;
   connected_ = unreachable_ = false;
   context_.port->open(*resource_);
@@ -78,15 +92,19 @@ void SinkWriter::note_error(std::string error, Now now) {
 void SinkWriter::write(LaneBatch batch, Now now) {
   if (batch.lease <= released_[batch.lane]) return;
   Lane& lane = lanes_.try_emplace(batch.lane, evidence_).first->second;
-  lane.lease = batch.lease;
+  if (std::exchange(lane.lease, batch.lease) != batch.lease) {
+    lane.batches = 0;
+    lane.triage.begin_lease();
+  }
   if (!is_running() || lane.given_up) return give_up(batch.lane);
   lane.has_asked = false;
-  lane.triage.add(std::move(batch.records));
+  ++lane.batches;
+  lane.triage.add(std::move(batch.lent), batch.parks_seen);
   advance(batch.lane, lane, now);
 }
 
 void SinkWriter::advance(const std::string& name, Lane& lane, Now now) {
-  if (!lane.given_up && now.mono >= paused_until_) {
+  if (!lane.given_up && !reopen_by_ && now.mono >= paused_until_) {
     if (std::optional<SinkWrite> batch = lane.triage.next(now.mono)) send(name, *std::move(batch));
   }
   report_progress(name, lane, now);
@@ -110,13 +128,22 @@ void SinkWriter::written(const std::string& lane, rule::BatchResult result, Now 
   } else if (!result.error.empty() || result.outcomes.empty()) {
     note_error(result.error, now);
   }
+  if (std::ranges::find(result.outcomes, rule::Outcome::written) != result.outcomes.end())
+    overload_pause_ = {};
+  if (!result.error.empty() && std::ranges::count(result.outcomes, rule::Outcome::overloaded) != 0) {
+    if (now.mono >= paused_until_)
+      overload_pause_ = std::clamp(2 * overload_pause_, LaneTriage::backoff_min, LaneTriage::backoff_max);
+    result.pause = std::max(result.pause, overload_pause_);
+  }
   paused_until_ = std::max(paused_until_, now.mono + std::min(result.pause, pause_max));
   state.triage.settle(std::move(result), now.mono);
+  reopen_if_due(now);
   advance(lane, state, now);
   if (state.given_up) give_up(lane);
 }
 
 void SinkWriter::report_progress(const std::string& name, Lane& lane, Now now) {
+  const bool asks = !lane.has_asked && !lane.given_up && lane.triage.ask_for_more();
   LaneTriage::Settled settled = lane.triage.take_settled();
   status_.retried += settled.retried;
   status_.dropped += settled.dropped.size();
@@ -129,12 +156,14 @@ void SinkWriter::report_progress(const std::string& name, Lane& lane, Now now) {
     context_.log.warning("sink '{}' rejected a record of client '{}': {}", status_.id,
                          one.record->publisher(), one.error);
   }
-  const bool asks = !lane.has_asked && !lane.given_up && lane.triage.wants_more();
   lane.has_asked = lane.has_asked || asks;
   std::vector<mqtt::MessagePtr> finished = std::move(settled.written);
   finished.insert(finished.end(), settled.dropped.begin(), settled.dropped.end());
-  if (asks || !finished.empty() || !settled.set_aside.empty())
-    context_.answer({name, lane.lease, std::move(finished), std::move(settled.set_aside), asks});
+  if (asks || !finished.empty() || !settled.set_aside.empty() || !settled.parked.empty() ||
+      lane.triage.wants_retries() != lane.told_retries)
+    context_.answer({name, lane.lease, std::move(finished), std::move(settled.set_aside), asks, false,
+                     std::move(settled.parked), lane.triage.wants_retries(), lane.batches});
+  lane.told_retries = lane.triage.wants_retries();
 }
 
 ActionCounters* SinkWriter::counters_of(const mqtt::Message& message) {
@@ -165,6 +194,7 @@ void SinkWriter::give_up(const std::string& lane) {
 }
 
 void SinkWriter::tick(Now now) {
+  reopen_if_due(now);
   for (auto& [name, lane] : lanes_) advance(name, lane, now);
 }
 

@@ -52,6 +52,7 @@ class SinkWriter {
   /// The lane has left this node or was discarded, so its batch must not be written again.
   void give_up(const std::string& lane);
   void set_connected(bool connected, std::string error, Now now);
+  /// Connects again, after the running writes: one that is cut off may be stored twice.
   void restart(Now now);
   void tick(Now now);
 
@@ -61,10 +62,14 @@ class SinkWriter {
 
     LaneTriage triage;
     std::uint64_t lease = 0;
-    bool has_asked = false;  ///< for another batch
+    std::uint64_t batches = 0;
+    bool has_asked = false;    ///< for another batch
+    bool told_retries = true;  ///< the last LaneProgress::wants_retries
     bool given_up = false;
   };
 
+  void reopen_within(Duration wait, Now now);
+  void reopen_if_due(Now now);
   void advance(const std::string& name, Lane& lane, Now now);
   void send(const std::string& lane, SinkWrite batch);
   void report_progress(const std::string& name, Lane& lane, Now now);
@@ -83,6 +88,8 @@ class SinkWriter {
   bool connected_ = false;
   bool unreachable_ = false;
   TimePoint paused_until_{};
+  Duration overload_pause_{0};
+  std::optional<TimePoint> reopen_by_;
   TimePoint log_at_{};
   rule::Record record_;  ///< scratch
 };

@@ -33,6 +33,14 @@ std::string dead_letters_of(std::string_view resource) {
   return std::string(broker::resource_of_lane(dead_letter_lane(resource)));
 }
 
+void add_parked(broker::ParkedSummary& total, const broker::ParkedSummary& more) {
+  total.keys += more.keys;
+  total.messages += more.messages;
+  for (const broker::ParkedKey& key : more.listed) {
+    if (total.listed.size() < broker::ParkedSummary::listed_max) total.listed.push_back(key);
+  }
+}
+
 ToWorkerIntegration wrapped(IntegrationCommand command) {
   return {std::make_shared<const IntegrationCommand>(std::move(command))};
 }
@@ -195,6 +203,7 @@ std::vector<SinkStatus> Sinks::statuses(Now now) const {
     ++status.lanes;
     status.backlog += state.records;
     status.backlog_bytes += state.bytes;
+    add_parked(status.parked, state.parked);
     status.full = status.full || full_.contains(lane);
     if (state.oldest_at != 0) status.oldest = std::max(status.oldest, Duration(now.wall - state.oldest_at));
   }

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/time.hpp"
+#include "broker/contract/parking.hpp"
 
 namespace meshmq::node {
 
@@ -72,6 +73,7 @@ struct SinkStatus {
   std::string last_error{};
   WallMillis last_error_at = 0;
   std::string problem{};  ///< what does not work although it is connected
+  broker::ParkedSummary parked{};
 };
 
 }  // namespace meshmq::node

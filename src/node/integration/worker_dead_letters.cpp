@@ -77,7 +77,7 @@ bool WorkerDeadLetters::enforce_limit(const std::string& lane, const rule::SinkO
   std::size_t bytes = queued + footprint_of_letters(lanes.in_flight(lane));
   if (bytes <= options.dead_letter_bytes_max) return false;
   std::vector<mqtt::MessagePtr> dropped;
-  for (const mqtt::MessagePtr& letter : lanes.take(lane, dead_letter_page, now)) {
+  for (const mqtt::MessagePtr& letter : lanes.take(lane, dead_letter_page, false, now).records) {
     if (bytes <= options.dead_letter_bytes_max) break;
     bytes -= std::min(bytes, letter->footprint());
     rules_.dropped(*letter);

@@ -26,6 +26,7 @@ const rule::SinkOptions* WorkerLanes::options_of(const std::string& name) const 
 
 void WorkerLanes::handle(const SinksChanged& m, Now) {
   sinks_ = m;
+  worker_.broker.lanes().set_ordering(rule::order_of);
   worker_.broker.lanes().set_in_use(!m.plans.empty());
   changed_ = true;
 }
@@ -64,34 +65,62 @@ void WorkerLanes::send_batch(const std::string& name, Lane& lane, Now now) {
   broker::Lanes& lanes = worker_.broker.lanes();
   lanes.set_down(name, plan->down);
   if (!plan->running || stopped_ || !lane.wanted || transfers_.is_busy(name)) return;
-  const std::size_t records = lanes.backlog(name)->records;
-  const std::size_t waiting = records - std::min(records, lane.lent);
-  if (waiting == 0) return;
+  const broker::Lanes::Backlog backlog = *lanes.backlog(name);
+  const std::size_t waiting = backlog.records - std::min(backlog.records, lane.lent + backlog.parked);
+  if (waiting == 0 && backlog.parked == 0) return;
   if (waiting < plan->options.batch_size && now.mono < lane.next_batch_at) {
     wake_at_ = std::min(wake_at_, lane.next_batch_at);
     return;
   }
   const broker::PageSize size{plan->options.batch_size, LaneTriage::batch_bytes_max};
-  std::vector<mqtt::MessagePtr> batch =
-      lane.lent == 0 ? lanes.take(name, size, now) : lanes.take_more(name, size, now);
+  broker::LentRecords lent = lane.lent == 0 ? lanes.take(name, size, lane.wants_retries, now)
+                                            : lanes.take_more(name, size, lane.wants_retries, now);
+  const std::vector<mqtt::MessagePtr>& batch = lent.records;
   if (batch.empty()) return;
   // What remains of a backlog is no reason to wait.
-  lane.next_batch_at = batch.size() < waiting ? now.mono : now.mono + plan->options.batch_time;
+  const bool has_more = batch.size() < waiting || (batch.size() > waiting && lent.attempts.empty());
+  lane.next_batch_at = has_more ? now.mono : now.mono + plan->options.batch_time;
   if (lane.lease == 0) lane.lease = ++last_lease_;
+  lane.lent == 0 ? lane.in_transit.clear() : (void)(lane.in_transit = batch);
+  ++lane.batches;
   lane.lent += batch.size();
   lane.wanted = false;
-  report(worker_.ports, {LaneBatch{name, lane.lease, std::move(batch)}});
+  report(worker_.ports, {LaneBatch{name, lane.lease, std::move(lent), lane.parks}});
 }
 
 void WorkerLanes::handle(const LaneProgress& m, Now now) {
   changed_ = true;
   worker_.broker.lanes().finish(m.lane, m.finished);
   if (!m.set_aside.empty()) dead_letters_.store(m.lane, m.set_aside, options_of(m.lane), now);
+  worker_.broker.lanes().resume(m.lane, m.finished);
+  for (const SetAside& one : m.set_aside) worker_.broker.lanes().resume(m.lane, {&one.record, 1});
   Lane& lane = lanes_[m.lane];
   if (m.lease != lane.lease) return;
   lane.lent -= m.finished.size() + m.set_aside.size();
   lane.wanted = lane.wanted || m.wants_more;
-  if (m.released) lane = {};
+  lane.wants_retries = m.wants_retries;
+  if (m.batches_seen == lane.batches) lane.in_transit.clear();
+  if (!m.parked.empty()) park(m, lane, now);
+  if (!m.released) return;
+  lane = {};
+  worker_.broker.lanes().resume_all(m.lane);
+}
+
+/// See KeyRetries::receive() for the other half.
+void WorkerLanes::park(const LaneProgress& m, Lane& lane, Now now) {
+  std::vector<broker::ParkRequest> requests = m.parked;
+  std::map<broker::OrderingKey, broker::ParkRequest*> delayed;
+  for (broker::ParkRequest& request : requests) {
+    if (request.delay) delayed[request.key] = &request;
+  }
+  for (mqtt::MessagePtr& record : std::exchange(lane.in_transit, {})) {
+    const auto found = delayed.find(rule::order_of(*record));
+    const bool follows = found != delayed.end() && record->qos() != mqtt::QoS::at_most_once;
+    (follows ? found->second->records : lane.in_transit).push_back(std::move(record));
+  }
+  for (const broker::ParkRequest& request : requests) lane.lent -= request.records.size();
+  lane.parks += requests.size();
+  worker_.broker.lanes().park(m.lane, requests, now);
 }
 
 // ---------------------------------------------------------------- time
@@ -112,8 +141,10 @@ void WorkerLanes::list_lanes() {
     LaneState& state = states.emplace_back(LaneState{name, backlog.records, backlog.bytes, backlog.next_at});
     const std::vector<mqtt::MessagePtr> batch = worker_.broker.lanes().in_flight(name);
     state.storing_dead_letters = dead_letters_.is_storing(name);
+    state.parked = worker_.broker.lanes().parked(name);
     if (batch.empty() || backlog.records == 0) continue;
-    state.oldest_at = batch.front()->created_at();
+    if (state.oldest_at == 0 || batch.front()->created_at() < state.oldest_at)
+      state.oldest_at = batch.front()->created_at();
     for (const mqtt::MessagePtr& record : batch) state.bytes += record->footprint();
   }
   if (states == listed_) return;

@@ -36,12 +36,18 @@ class WorkerLanes {
     std::uint64_t lease = 0;  ///< 0: none
     std::size_t lent = 0;     ///< records that the sink has not finished
     bool wanted = true;
+    bool wants_retries = true;
+    std::uint64_t batches = 0;
+    std::uint64_t parks = 0;
+    /// The last batch, if the sink had records then, and so may park a key before that batch arrives.
+    std::vector<mqtt::MessagePtr> in_transit{};
     TimePoint next_batch_at{};
   };
 
   const SinkPlan* plan_of(const std::string& name) const;
   void send_batch(const std::string& name, Lane& lane, Now now);
   const rule::SinkOptions* options_of(const std::string& name) const;
+  void park(const LaneProgress& m, Lane& lane, Now now);
   void list_lanes();
 
   const WorkerContext worker_;

@@ -30,8 +30,8 @@ bool read_lease_signal(ByteReader& r, broker::LeaseSignal& signal, WallMillis cl
     if (!message) return false;
     signal.message = std::move(*message);
   }
-  return r.ok() && signal.consumer != 0 && signal.kind >= Kind::attach && signal.kind <= Kind::reset &&
-         signal.outcome <= broker::LeaseOutcome::undeliverable;
+  return r.ok() && signal.consumer != 0 && signal.kind >= Kind::attach &&
+         signal.kind <= Kind::settle_claimed && signal.outcome <= broker::LeaseOutcome::left;
 }
 
 }  // namespace

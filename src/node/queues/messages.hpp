@@ -2,6 +2,7 @@
 // What the control thread and the workers tell each other about queues.
 
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 
@@ -34,9 +35,9 @@ struct QueueCommand {
   std::variant<QueuesChanged, OpenQueueLane, DiscardQueueLane, AskBacklog> what;
 };
 
+/// The lanes whose figures have changed. One without figures has left.
 struct QueueLanesListed {
-  WorkerIndex worker;
-  std::map<std::string, broker::QueueStats> lanes;
+  std::map<std::string, std::optional<broker::QueueStats>> lanes;
 };
 struct BacklogAnswered {
   OperationId operation;

@@ -20,6 +20,14 @@ constexpr Duration queue_creation_wait = std::chrono::seconds(2);
 /// A worker that is shutting down does not answer.
 constexpr Duration backlog_answer_wait = std::chrono::seconds(5);
 
+std::string_view overflow_effect(const broker::DeclaredQueue& queue) {
+  const bool refuses = queue.overflow == broker::QueueOverflow::refuse;
+  if (!queue.holds_dead_letters)
+    return refuses ? "publishers are refused" : "its oldest messages are dropped";
+  return refuses ? "failed messages stay in their queue"
+                 : "its oldest messages are dropped; to keep them, set dead_letter_overflow = refuse";
+}
+
 ToWorkerQueues to_worker_queues(QueueCommand command) {
   return {std::make_shared<const QueueCommand>(std::move(command))};
 }
@@ -28,10 +36,16 @@ ToWorkerQueues to_worker_queues(QueueCommand command) {
 
 /// Calls visit(lane, its queue or nullptr, stats).
 template <class Visit>
-void QueueControl::for_each_lane(Visit&& visit) const {
-  for (const auto& [worker, lanes] : lanes_) {
-    for (const auto& [lane, figures] : lanes) visit(lane, catalog().of_lane(lane), figures);
-  }
+void QueueControl::for_each_notable_lane(Visit&& visit) const {
+  for (const std::string& lane : notable_) visit(lane, catalog().of_lane(lane), lanes_.at(lane));
+}
+
+void QueueControl::note_lane(const std::string& lane) {
+  const auto it = lanes_.find(lane);
+  const broker::DeclaredQueue* queue = catalog().of_lane(lane);
+  const bool is_notable = it != lanes_.end() && (queue == nullptr || it->second.full ||
+                                                 (queue->holds_dead_letters && it->second.messages != 0));
+  is_notable ? (void)notable_.insert(lane) : (void)notable_.erase(lane);
 }
 
 // ---------------------------------------------------------------- workers
@@ -44,9 +58,14 @@ void QueueControl::tell_home_of(std::string_view session, QueueCommand command) 
 void QueueControl::write_rows(Now now) {
   const QueueTable& table = declarations_.table();
   if (!table.was_used() || (told_.catalog == table.catalog() && told_.serving == context_.is_ready())) return;
+  const std::vector<std::string> changed =
+      catalog().changes_since(told_.catalog ? *told_.catalog : broker::QueueCatalog());
+  const bool was_serving = told_.serving;
   told_ = {table.catalog(), context_.is_ready()};
   tell_workers(context_.ports, context_.config.workers, to_worker_queues({told_}));
-  create_missing_lanes(now);
+  for (const std::string& lane : changed) note_lane(lane);
+  for (const std::string& lane : was_serving ? changed : catalog().changes_since({}))
+    create_if_missing(lane, now);
   announce_full_queues();
 }
 
@@ -64,7 +83,10 @@ void QueueControl::ask(OperationId operation, QueueRequest request,
 
 void QueueControl::handle(ToControlQueues& m, Now) {
   if (auto* listed = std::get_if<QueueLanesListed>(&m.report->what)) {
-    lanes_[listed->worker] = std::move(listed->lanes);
+    for (auto& [lane, figures] : listed->lanes) {
+      figures ? (void)lanes_.insert_or_assign(lane, *std::move(figures)) : (void)lanes_.erase(lane);
+      note_lane(lane);
+    }
     return announce_full_queues();
   }
   if (auto* stalled = std::get_if<MemberStalled>(&m.report->what)) {
@@ -80,11 +102,22 @@ void QueueControl::handle(ToControlQueues& m, Now) {
 
 std::map<std::string, broker::QueueStats> QueueControl::stats() const {
   std::map<std::string, broker::QueueStats> all;
-  for_each_lane(
-      [&](const std::string&, const broker::DeclaredQueue* queue, const broker::QueueStats& figures) {
-        if (queue != nullptr) all[queue->name] = figures;
-      });
+  for (const auto& [lane, figures] : lanes_) {
+    const broker::DeclaredQueue* queue = catalog().of_lane(lane);
+    if (queue != nullptr && queue->successor_lane.empty()) all[queue->name] = figures;
+  }
   return all;
+}
+
+std::map<std::string, broker::QueueStats> QueueControl::stats(std::string_view name) const {
+  std::map<std::string, broker::QueueStats> both;
+  const broker::DeclaredQueue* queue = catalog().find(name);
+  if (queue == nullptr) return both;
+  for (const std::string& lane : {queue->lane, queue->partner_lane}) {
+    if (const auto it = lanes_.find(lane); it != lanes_.end())
+      both[catalog().of_lane(lane)->name] = it->second;
+  }
+  return both;
 }
 
 void QueueControl::tick(Now now) {
@@ -92,32 +125,50 @@ void QueueControl::tick(Now now) {
     context_.ports.operation_done(asked_.extract(asked_.begin()).key(),
                                   fail(Errc::timed_out, "a worker did not respond"));
   if (!context_.is_ready()) return;
+  if (is_review_due(now)) review_all_queues(now);
   AlarmTexts alarms = backlog_alarms();
-  for (const auto& [name, problem] : declarations_.apply_configuration(now))
+  for (const auto& [name, problem] : unapplied_)
     alarms[fmt::format("queue/{}/conflict", name)] =
         fmt::format("the keys queue.{}.* are not in effect: {}", name, problem);
   for (const std::string& name : declarations_.table().renamed())
     alarms[fmt::format("queue/{}/conflict", name)] =
         fmt::format("two nodes declared different queues with one name; drain and delete {}", name);
   set_alarms(std::move(alarms), now);
-  create_missing_lanes(now);
+  for (auto it = missing_since_.begin(); it != missing_since_.end();)
+    create_if_missing(std::string(it++->first), now);
   discard_deleted_lanes();
   if (!started_) advance_start(now);
 }
 
 // ---------------------------------------------------------------- lanes
 
-void QueueControl::create_missing_lanes(Now now) {
-  if (!told_.serving || context_.is_leaving()) return;
-  std::map<std::string, TimePoint> missing;
-  for (const auto& [name, queue] : told_.catalog->all()) {
-    if (!context_.directory.holders(queue.lane).empty()) continue;
-    const TimePoint since = missing[queue.lane] =
-        missing_since_.try_emplace(queue.lane, now.mono).first->second;
-    if (is_first_choice_for(queue) || since + queue_creation_wait <= now.mono)
-      tell_home_of(queue.lane, {OpenQueueLane{queue.lane}});
+/// Many queues are reviewed less often, unless the members or the configuration have just changed.
+bool QueueControl::is_review_due(Now now) {
+  constexpr std::size_t queues_per_tick = 50;
+  const std::size_t queues = declarations_.table().size();
+  if (queues < queues_per_tick) return true;
+  const std::vector<std::size_t> current{context_.cluster.membership().others().size(),
+                                         context_.cluster.lasting().size(), context_.config.queues.size()};
+  if (std::exchange(circumstances_, current) != current) unsettled_until_ = now.mono + queue_creation_wait;
+  return now.mono < unsettled_until_ || ++ticks_ % (queues / queues_per_tick) == 0;
+}
+
+void QueueControl::review_all_queues(Now now) {
+  unapplied_ = declarations_.apply_configuration(now);
+  if (!told_.serving) return;
+  for (const std::string& lane : told_.catalog->changes_since({})) {
+    if (context_.directory.holders(lane).empty()) missing_since_.try_emplace(lane, now.mono);
   }
-  missing_since_ = std::move(missing);
+}
+
+void QueueControl::create_if_missing(const std::string& lane, Now now) {
+  const broker::DeclaredQueue* queue =
+      told_.serving && !context_.is_leaving() ? told_.catalog->of_lane(lane) : nullptr;
+  if (queue == nullptr || !queue->successor_lane.empty() || !context_.directory.holders(lane).empty())
+    return (void)missing_since_.erase(lane);
+  const TimePoint since = missing_since_.try_emplace(lane, now.mono).first->second;
+  if (is_first_choice_for(*queue) || since + queue_creation_wait <= now.mono)
+    tell_home_of(lane, {OpenQueueLane{lane}});
 }
 
 /// Spreads queues over the running nodes, each with its dead letters.
@@ -139,17 +190,20 @@ void QueueControl::advance_start(Now now) {
 }
 
 void QueueControl::discard_deleted_lanes() {
-  for_each_lane([&](const std::string& lane, const broker::DeclaredQueue*, const broker::QueueStats&) {
-    if (declarations_.table().is_deleted(lane)) tell_home_of(lane, {DiscardQueueLane{lane}});
-  });
+  for_each_notable_lane(
+      [&](const std::string& lane, const broker::DeclaredQueue*, const broker::QueueStats&) {
+        if (declarations_.table().is_deleted(lane)) tell_home_of(lane, {DiscardQueueLane{lane}});
+      });
 }
 
 void QueueControl::announce_full_queues() {
   std::vector<std::string> full;
-  for_each_lane(
+  for_each_notable_lane(
       [&](const std::string& lane, const broker::DeclaredQueue* queue, const broker::QueueStats& figures) {
-        if (queue != nullptr && figures.full && queue->overflow == broker::QueueOverflow::refuse)
-          full.insert(full.end(), {lane, std::string(broker::full_queue_prefix) + queue->filter});
+        if (queue == nullptr || !figures.full || queue->overflow != broker::QueueOverflow::refuse) return;
+        full.push_back(lane);
+        if (!queue->holds_dead_letters)
+          full.push_back(std::string(broker::full_queue_prefix) + queue->filter);
       });
   if (full == full_) return;
   full_ = full;
@@ -160,20 +214,19 @@ void QueueControl::announce_full_queues() {
 
 QueueControl::AlarmTexts QueueControl::backlog_alarms() const {
   AlarmTexts alarms;
-  for_each_lane([&](const std::string&, const broker::DeclaredQueue* queue,
-                    const broker::QueueStats& figures) {
-    if (queue == nullptr) return;
-    if (figures.full) {
-      const bool refuses = queue->overflow == broker::QueueOverflow::refuse;
-      alarms[fmt::format("queue/{}/full", queue->name)] =
-          fmt::format("queue {} has reached its limits.max_shard_message_count or _bytes: {}", queue->name,
-                      refuses ? "publishers are refused" : "its oldest messages are dropped");
-    }
-    if (!queue->holds_dead_letters || figures.messages == 0) return;
-    const std::string& parent = catalog().of_lane(queue->partner_lane)->name;
-    alarms[fmt::format("queue/{}/dead_letters", parent)] =
-        fmt::format("{} dead letters wait in queue {}", figures.messages, queue->name);
-  });
+  for_each_notable_lane(
+      [&](const std::string&, const broker::DeclaredQueue* queue, const broker::QueueStats& figures) {
+        if (queue == nullptr) return;
+        if (figures.full) {
+          alarms[fmt::format("queue/{}/full", queue->name)] =
+              fmt::format("queue {} has reached its limits.max_shard_message_count or _bytes: {}",
+                          queue->name, overflow_effect(*queue));
+        }
+        if (!queue->holds_dead_letters || figures.messages == 0) return;
+        const std::string& parent = catalog().of_lane(queue->partner_lane)->name;
+        alarms[fmt::format("queue/{}/dead_letters", parent)] =
+            fmt::format("{} dead letters wait in queue {}", figures.messages, queue->name);
+      });
   for (const auto& [worker, member] : stalled_members_) {
     if (!member.empty())
       alarms["shared_subscription_stalled"] = fmt::format(

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "node/contract/control_part.hpp"
@@ -26,6 +27,8 @@ class QueueControl final : public ControlPart {
   const broker::QueueCatalog& catalog() const { return *declarations_.table().catalog(); }
   /// By name, for the queues whose lanes are on this node; up to a tick old.
   std::map<std::string, broker::QueueStats> stats() const;
+  /// Of one queue and its dead letters.
+  std::map<std::string, broker::QueueStats> stats(std::string_view name) const;
   /// Asks the worker that would have the backlog. Fills `reply`, then calls ControlPorts::operation_done().
   void ask(OperationId operation, QueueRequest request, std::shared_ptr<broker::BacklogReply> reply, Now now);
 
@@ -41,7 +44,10 @@ class QueueControl final : public ControlPart {
   using AlarmTexts = std::map<std::string, std::string>;
 
   void tell_home_of(std::string_view session, QueueCommand command);
-  void create_missing_lanes(Now now);
+  bool is_review_due(Now now);
+  void review_all_queues(Now now);
+  void note_lane(const std::string& lane);
+  void create_if_missing(const std::string& lane, Now now);
   bool is_first_choice_for(const broker::DeclaredQueue& queue) const;
   void advance_start(Now now);
   void discard_deleted_lanes();
@@ -49,7 +55,7 @@ class QueueControl final : public ControlPart {
   AlarmTexts backlog_alarms() const;
   void set_alarms(AlarmTexts alarms, Now now);
   template <class Visit>
-  void for_each_lane(Visit&& visit) const;
+  void for_each_notable_lane(Visit&& visit) const;
 
   const IntegrationContext context_;
   const std::function<bool(std::string_view)> has_route_;
@@ -57,7 +63,12 @@ class QueueControl final : public ControlPart {
   TimePoint start_deadline_{};
   QueueDeclarations declarations_;
   QueuesChanged told_;
-  std::map<WorkerIndex, std::map<std::string, broker::QueueStats>> lanes_;
+  std::map<std::string, broker::QueueStats> lanes_;
+  std::set<std::string> notable_;                 ///< lanes that are full, undeclared, or have dead letters
+  std::map<std::string, std::string> unapplied_;  ///< see QueueDeclarations::apply_configuration()
+  std::vector<std::size_t> circumstances_;        ///< see is_review_due()
+  TimePoint unsettled_until_{};
+  std::size_t ticks_ = 0;
   std::map<WorkerIndex, std::string> stalled_members_;
   std::map<std::string, TimePoint> missing_since_;
   std::map<OperationId, Asked> asked_;

@@ -13,7 +13,7 @@ QueueDeclarations::QueueDeclarations(const Config& config, SharedTables& tables,
 }
 
 Result<broker::DeclaredQueue> QueueDeclarations::find(std::string_view name) const {
-  if (const broker::DeclaredQueue* queue = table_.catalog()->find(name)) return *queue;
+  if (const broker::DeclaredQueue* queue = table_.find(name)) return *queue;
   return fail(Errc::not_found, fmt::format("queue '{}' does not exist", name));
 }
 
@@ -41,7 +41,9 @@ Result<void> QueueDeclarations::update(std::string_view name, broker::QueueField
 }
 
 Result<void> QueueDeclarations::remove(std::string_view name, Now now) {
-  return find_changeable(name).map([&](const broker::DeclaredQueue&) { write(table_.deletion(name), now); });
+  return find_changeable(name).map([&](const broker::DeclaredQueue&) {
+    for (const QueueTable::Row& row : table_.deletion(name)) write(row, now);
+  });
 }
 
 Result<void> QueueDeclarations::declare(const broker::QueueDefinition& queue, Now now) {
@@ -49,13 +51,18 @@ Result<void> QueueDeclarations::declare(const broker::QueueDefinition& queue, No
     return fail(Errc::already_exists, fmt::format("queue '{}' already exists", queue.name));
   if (table_.size() >= config_.queues_max)
     return fail(Errc::limit_exceeded, fmt::format("mq.max_queue_count ({}) is reached", config_.queues_max));
+  return check_members(queue).map([&] { write(table_.declaration(queue), now); });
+}
+
+Result<void> QueueDeclarations::check_members(const broker::QueueDefinition& queue) const {
+  constexpr std::uint64_t feature_dead_letter_overflow = cluster::wire::feature_free_space;
+  const bool refuses = queue.dead_letter_overflow == broker::QueueOverflow::refuse;
   const cluster::Cluster& nodes = writer_.cluster();
   for (const std::string& member : nodes.membership().others()) {
-    if (!nodes.has_feature(member, cluster::wire::feature_queues))
-      return fail(Errc::unsupported,
-                  fmt::format("{} is not known to support queues: upgrade or start it first", member));
+    if (!nodes.has_feature(member, refuses ? feature_dead_letter_overflow : cluster::wire::feature_queues))
+      return fail(Errc::unsupported, fmt::format("{} is not known to support {}: upgrade or start it first",
+                                                 member, refuses ? "dead_letter_overflow" : "queues"));
   }
-  write(table_.declaration(queue), now);
   return {};
 }
 
@@ -64,6 +71,9 @@ Result<void> QueueDeclarations::change(const broker::QueueDefinition& from, cons
   if (to.filter != from.filter)
     return fail(Errc::invalid_argument,
                 fmt::format("topic_filter: cannot be changed from '{}'", from.filter));
+  if (to.dead_letter_overflow != from.dead_letter_overflow) {
+    if (auto supported = check_members(to); !supported) return supported;
+  }
   if (to != from) write(table_.update(to), now);
   return {};
 }

@@ -35,6 +35,7 @@ class QueueDeclarations {
   Result<broker::DeclaredQueue> find_changeable(std::string_view name) const;
   Result<void> declare(const broker::QueueDefinition& queue, Now now);
   Result<void> change(const broker::QueueDefinition& from, const broker::QueueDefinition& to, Now now);
+  Result<void> check_members(const broker::QueueDefinition& queue) const;
   void write(const QueueTable::Row& row, Now now);
 
   const Config& config_;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/bytes.hpp"
 #include "base/hash.hpp"
 #include "broker/contract/lane_name.hpp"
@@ -39,11 +41,41 @@ std::optional<broker::QueueDefinition> decode_queue_row(std::string_view value) 
 
 void QueueTable::apply(std::string_view id, std::string_view value) {
   catalog_ = nullptr;
+  const std::string_view same_name = id.substr(0, id.find('/') + 1);
+  for (const std::string& other : ids_with_prefix(same_name)) {
+    renamed_.erase(current_.of_lane(broker::queue_lane(other))->name);
+    current_.remove(other);
+  }
   declared_.erase(std::string(id));
   if (auto queue = decode_queue_row(value)) declared_.emplace(id, *std::move(queue));
   for (const std::string& lane : {broker::queue_lane(id), broker::dead_letter_lane(id)})
     value.starts_with(queue_row_deleted) ? (void)deleted_lanes_.insert(lane)
                                          : (void)deleted_lanes_.erase(lane);
+  for (const std::string& other : ids_with_prefix(same_name)) add_to_catalog(other);
+}
+
+std::vector<std::string> QueueTable::ids_with_prefix(std::string_view prefix) const {
+  std::vector<std::string> ids;
+  for (auto it = declared_.lower_bound(prefix); it != declared_.end() && it->first.starts_with(prefix); ++it)
+    ids.push_back(it->first);
+  return ids;
+}
+
+std::vector<std::string> QueueTable::generations_of(std::string_view id) const {
+  std::vector<std::string> ids = ids_with_prefix(id.substr(0, id.rfind('/') + 1));
+  std::ranges::stable_sort(ids, {}, [](const std::string& one) { return one.size(); });
+  return ids;
+}
+
+void QueueTable::add_to_catalog(const std::string& id) {
+  const broker::QueueDefinition& declared = declared_.at(id);
+  if (const std::string latest = generations_of(id).back(); latest != id)
+    return current_.add(declared, id, latest);
+  broker::QueueDefinition queue = declared;
+  // No declared name has a tilde.
+  for (int n = 2; find(queue.name) != nullptr; ++n) queue.name = fmt::format("{}~{}", declared.name, n);
+  if (queue.name != declared.name) renamed_.insert(queue.name);
+  current_.add(queue, id);
 }
 
 QueueTable::Row QueueTable::declaration(const broker::QueueDefinition& queue) const {
@@ -59,33 +91,20 @@ QueueTable::Row QueueTable::update(broker::QueueDefinition queue) const {
   return {std::move(id), encode_queue_row(queue)};
 }
 
-QueueTable::Row QueueTable::deletion(std::string_view name) const {
-  return {id_of(name), std::string(1, queue_row_deleted)};
+std::vector<QueueTable::Row> QueueTable::deletion(std::string_view name) const {
+  std::vector<Row> rows;
+  for (std::string& id : generations_of(id_of(name)))
+    rows.push_back({std::move(id), std::string(1, queue_row_deleted)});
+  return rows;
 }
 
 std::string QueueTable::id_of(std::string_view name) const {
-  return catalog()->find(name)->lane.substr(broker::queue_lane_prefix.size());
+  return find(name)->lane.substr(broker::queue_lane_prefix.size());
 }
 
 const broker::QueueCatalogPtr& QueueTable::catalog() const {
-  if (catalog_) return catalog_;
-  auto made = std::make_shared<broker::QueueCatalog>();
-  for (const auto& [id, declared] : declared_) {
-    broker::QueueDefinition queue = declared;
-    // No declared name has a tilde.
-    for (int n = 2; made->find(queue.name) != nullptr; ++n)
-      queue.name = fmt::format("{}~{}", declared.name, n);
-    made->add(queue, id);
-  }
-  return catalog_ = std::move(made);
-}
-
-std::vector<std::string> QueueTable::renamed() const {
-  std::vector<std::string> names;
-  for (const auto& [name, queue] : catalog()->all()) {
-    if (!queue.holds_dead_letters && name.find('~') != std::string::npos) names.push_back(name);
-  }
-  return names;
+  if (!catalog_) catalog_ = std::make_shared<broker::QueueCatalog>(current_);
+  return catalog_;
 }
 
 }  // namespace meshmq::node

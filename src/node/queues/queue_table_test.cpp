@@ -9,6 +9,10 @@ class QueueRows : public ::testing::Test {
  protected:
   void write(const QueueTable::Row& row) { table.apply(row.id, row.value); }
 
+  void write(const std::vector<QueueTable::Row>& rows) {
+    for (const QueueTable::Row& row : rows) write(row);
+  }
+
   QueueTable table;
   broker::QueueDefinition jobs{.name = "jobs", .filter = "jobs/#"};
 };
@@ -23,7 +27,8 @@ TEST_F(QueueRows, EverySettingIsStored) {
           broker::QueueOverflow::drop_oldest,
           Duration(60'000),
           Duration(0),
-          0};
+          0,
+          broker::QueueOverflow::refuse};
   write(table.declaration(jobs));
   EXPECT_TRUE(jobs == *table.catalog()->find("jobs"));
 }
@@ -38,6 +43,23 @@ TEST_F(QueueRows, AQueueThatIsDeclaredAgainHasNewLanes) {
   EXPECT_FALSE(table.is_deleted(table.catalog()->find("jobs")->lane));
 }
 
+TEST_F(QueueRows, ARevivedGenerationHandsItsMessagesToTheLatest) {
+  const QueueTable::Row first = table.declaration(jobs);
+  write(first);
+  const std::string revived = table.find("jobs")->lane;
+  for (int i = 0; i < 10; ++i) {
+    write(table.deletion("jobs"));
+    write(table.declaration(jobs));
+  }
+  const broker::QueueCatalogPtr before = table.catalog();
+  write(first);
+  EXPECT_EQ(table.find("jobs")->lane, before->find("jobs")->lane);
+  EXPECT_EQ(table.catalog()->of_lane(revived)->successor_lane, before->find("jobs")->lane);
+  write(table.deletion("jobs"));
+  EXPECT_TRUE(table.catalog()->empty());
+  EXPECT_EQ(table.catalog()->changes_since(*before).size(), 2U);
+}
+
 TEST_F(QueueRows, ConcurrentDeclarationsLoseNoLane) {
   write(table.declaration(jobs));
   jobs.deliveries_max = 3;
@@ -46,7 +68,7 @@ TEST_F(QueueRows, ConcurrentDeclarationsLoseNoLane) {
   jobs.filter = "other";
   write(QueueTable().declaration(jobs));
   write(table.update(*table.catalog()->find("jobs~2")));
-  EXPECT_EQ(table.renamed(), std::vector<std::string>{"jobs~2"});
+  EXPECT_EQ(table.renamed(), std::set<std::string>{"jobs~2"});
   write(table.deletion("jobs~2"));
   EXPECT_EQ(table.size(), 1U);
 }

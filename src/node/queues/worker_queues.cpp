@@ -16,8 +16,10 @@ void WorkerQueues::handle(const ToWorkerQueues& m, Now now) {
 }
 
 void WorkerQueues::apply(const QueuesChanged& m, Now) {
+  for (const std::string& lane : m.catalog->changes_since(catalog_ ? *catalog_ : broker::QueueCatalog())) {
+    if (m.catalog->of_lane(lane) == nullptr) routed_.erase(lane);
+  }
   catalog_ = m.catalog;
-  std::erase_if(routed_, [&](const std::string& lane) { return catalog_->of_lane(lane) == nullptr; });
   worker_.broker.queues().set_port(*this);
   worker_.broker.queues().set_catalog(catalog_, m.serving);
 }
@@ -73,10 +75,8 @@ void WorkerQueues::report_stalled_member() {
 }
 
 void WorkerQueues::list_lanes() {
-  auto lanes = worker_.broker.queues().stats();
-  if (lanes == listed_) return;
-  listed_ = lanes;
-  report({QueueLanesListed{worker_.self, std::move(lanes)}});
+  auto lanes = worker_.broker.queues().take_changed_stats();
+  if (!lanes.empty()) report({QueueLanesListed{std::move(lanes)}});
 }
 
 void WorkerQueues::report(QueueReport what) {

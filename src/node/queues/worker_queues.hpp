@@ -61,7 +61,6 @@ class WorkerQueues final : private broker::LeasePort {
   const Tell tell_;
   broker::QueueCatalogPtr catalog_;
   std::set<std::string> routed_;  ///< lanes that have had a route
-  std::map<std::string, broker::QueueStats> listed_;
   std::vector<RouteWait> route_waits_;
   std::string stalled_;        ///< as last reported
   cluster::RouteMatch match_;  ///< scratch

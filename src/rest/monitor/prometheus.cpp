@@ -226,6 +226,8 @@ void add_queues(Exposition& page, const Exposed& exposed) {
   add("meshmq_queue_oldest_age_seconds", "Age of the oldest message in a queue", [&](const Queue& queue) {
     return std::chrono::duration<double>(queue.oldest_age(exposed.now)).count();
   });
+  add("meshmq_queue_parked_messages", "Messages of a queue's parked keys",
+      [](const Queue& queue) { return queue.parked.messages; });
   add("meshmq_queue_acked_total", "Messages that a queue's consumers have acknowledged", &Queue::acked);
   add("meshmq_queue_redelivered_total", "Repeated deliveries of a queue's messages", &Queue::redelivered);
   add("meshmq_queue_dead_total", "Messages of a queue that became dead letters", &Queue::dead);
@@ -248,6 +250,8 @@ void add_sinks(Exposition& page, const Exposed& exposed) {
       &Sink::backlog_bytes);
   add("meshmq_sink_oldest_record_age_seconds", "Age of the oldest record on this node that waits for a sink",
       [](const Sink& sink) { return std::chrono::duration<double>(sink.oldest).count(); });
+  add("meshmq_sink_parked_records", "Records of a sink's parked keys on this node",
+      [](const Sink& sink) { return sink.parked.messages; });
   add("meshmq_sink_dead_letters", "Dead letters of a sink that this node stores", &Sink::dead_letters);
   add("meshmq_sink_written_total", "Records that a sink has accepted", &Sink::written);
   add("meshmq_sink_retried_total", "Failed attempts to write a record that are repeated", &Sink::retried);

@@ -116,6 +116,14 @@ inline constexpr Field oldest = {"oldest_age_ms", "integer", "Age of the oldest 
 inline constexpr Field full = {"full", "boolean", "Whether the backlog is at max_backlog_bytes"};
 inline constexpr Field dead_letters = {"dead_letters", "integer",
                                        "Stored dead letters; absent for an older node", true};
+inline constexpr Field parked = {"parked", "ParkedKeys", "Absent for an older node", true};
+inline constexpr Field parked_keys[] = {{"keys", "integer", ""},
+                                        {"messages", "integer", "Without those that are being retried"},
+                                        {"listed", "[ParkedKey]", "Up to 100 of the keys"}};
+inline constexpr Field parked_key[] = {{"key", "string", "A client ID or a topic"},
+                                       {"messages", "integer", ""},
+                                       {"attempts", "integer", "Of its first message"},
+                                       for_viewers(ForViewers::hidden, {"error", "string", ""})};
 inline constexpr Field written = {"written", "integer", "Records that the destination has accepted"};
 inline constexpr Field retried = {"retried", "integer", ""};
 inline constexpr Field rejected = {"rejected", "integer",
@@ -134,6 +142,7 @@ inline constexpr Field sink[] = {{"id", "string", "ID of the resource"},
                                  oldest,
                                  full,
                                  dead_letters,
+                                 parked,
                                  written,
                                  retried,
                                  rejected,
@@ -151,6 +160,7 @@ inline constexpr Field sink_node[] = {{"node", "string", ""},
                                       oldest,
                                       full,
                                       dead_letters,
+                                      parked,
                                       written,
                                       retried,
                                       rejected,

@@ -85,11 +85,13 @@ struct Record {
 /// What became of one record of a batch.
 enum class Outcome : std::uint8_t {
   written,
-  retry,  ///< not written, or not known to be; it is offered again after a backoff
-  // The rest have a Rejection. They are observations, on which node::LaneTriage decides.
-  rejected,    ///< the destination blames the record
-  failed,      ///< the destination answered with an error that may or may not concern the record
-  unanswered,  ///< the destination was reached, but did not answer
+  retry,        ///< not written, or not known to be; it is offered again after a backoff
+  overloaded,   ///< the same, and the whole sink slows down
+                // The rest have a Rejection. They are observations, on which node::LaneTriage decides.
+  rejected,     ///< the destination blames the record
+  failed,       ///< the destination answered with an error that may or may not concern the record
+  unanswered,   ///< the destination was reached, but did not answer
+  unavailable,  ///< the part of the destination that the record needs is down or locked
 };
 
 struct BatchResult {

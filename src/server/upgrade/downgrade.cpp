@@ -39,6 +39,9 @@ std::vector<std::string> downgrade_obstacles(Version target, const config::Merge
   for (const auto& [id, one] : stored.definitions.resources) report("resource " + id, release.lacks(one));
   for (const auto& [id, one] : stored.definitions.actions) report("action " + id, release.lacks(one.action));
   for (const auto& [id, one] : stored.definitions.rules) report("rule " + id, release.lacks(one));
+  for (const std::string& name : stored.queues_keeping_dead_letters) {
+    if (!release.knows_key("queue.q.dead_letter_overflow")) report("queue " + name, {"dead_letter_overflow"});
+  }
   if (target >= version_0_3) return lines;
   for (const std::string& name : stored.queues) report("queue " + name, {"queues"});
   for (const std::string& id : stored.publisher_keys) report("API key " + id, {"the role publisher"});

@@ -17,6 +17,7 @@ struct StoredData {
   rule::Catalog definitions{};       ///< those of the API and of this node's configuration
   std::vector<std::string> queues{};
   std::vector<std::string> publisher_keys{};
+  std::vector<std::string> queues_keeping_dead_letters{};
 };
 
 /// Changes no file. It starts threads, so the process cannot daemonize afterwards.

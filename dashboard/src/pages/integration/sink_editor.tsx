@@ -10,6 +10,7 @@ import { useServerText, useText } from "../../i18n";
 import { ActButton, Card, ErrorNote, Loading, Note, Page, Refresh, useAct } from "../../parts/basics";
 import { NodeLink } from "../../parts/links";
 import { Inputs, ParamFields, typedParams } from "../../parts/params";
+import { ParkedKeysTable } from "../../parts/parked_keys";
 import { DataTable } from "../../parts/table";
 import { useLeaveGuard } from "../../parts/unsaved";
 import { useViewer } from "../../session";
@@ -51,6 +52,7 @@ function SinkNodes({ id }: { id: string }) {
           ))}
         </div>
       )}
+      <ParkedKeysTable parked={sink?.parked} />
       {!viewer && !!sink?.dead_letters && <DeadLetters sink={id} total={sink.dead_letters} />}
     </>
   );

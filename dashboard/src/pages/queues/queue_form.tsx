@@ -9,6 +9,7 @@ const MAIN = ["name", "topic_filter", "dispatch_strategy", "max_shard_message_by
 const ADVANCED = [
   "ack_timeout",
   "max_deliveries",
+  "dead_letter_overflow",
   "redispatch_interval",
   "data_retention_period",
   "max_shard_message_count",
@@ -18,6 +19,7 @@ type Field = (typeof MAIN | typeof ADVANCED)[number];
 const CHOICES: Partial<Record<Field, string[]>> = {
   dispatch_strategy: ["random", "round_robin", "least_inflight", "hash_clientid", "hash_topic"],
   overflow: ["refuse", "drop_oldest"],
+  dead_letter_overflow: ["drop_oldest", "refuse"],
 };
 
 /** Declares a queue, or changes `queue`. Only edited fields are sent, so the defaults are the broker's. */

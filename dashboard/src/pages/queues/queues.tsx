@@ -5,6 +5,7 @@ import { count, duration } from "../../format";
 import { useText } from "../../i18n";
 import { ActButton, ConfirmButton, FormButton, Page, Tag, useAct } from "../../parts/basics";
 import { Mono } from "../../parts/links";
+import { ParkedKeysTable } from "../../parts/parked_keys";
 import { type Column, DataTable } from "../../parts/table";
 import type { Queue } from "../../types";
 import { BacklogTable } from "./backlog";
@@ -64,6 +65,11 @@ function Actions({ queue }: { queue: Queue }) {
     <div className="row">
       <BacklogButton queue={name} />
       <BacklogButton queue={name} dead />
+      {!!queue.stats?.parked?.keys && (
+        <FormButton {...SMALL} label={t("parked.title")} title={name} dialogSize="60rem">
+          {() => <ParkedKeysTable parked={queue.stats?.parked} />}
+        </FormButton>
+      )}
       {!configured && (
         <>
           <FormButton {...SMALL} label={t("queues.edit")}>

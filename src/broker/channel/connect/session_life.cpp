@@ -145,7 +145,10 @@ void SessionLife::journal_written(BatchNumber batch, Now now) {
 
 void SessionLife::detach(Channel& channel, WillAction disposition, SessionEnd if_over, Now now) {
   Session& session = *std::exchange(channel.session, nullptr);
-  if (world_.consumers != nullptr) world_.consumers->disconnected(session);
+  if (world_.consumers != nullptr)
+    world_.consumers->disconnected(session, disposition == WillAction::discard ||
+                                                channel.end == to_string(CloseReason::kicked) ||
+                                                channel.end == to_string(CloseReason::not_authorized));
   session.online = false;
   session.congested = false;
   session.disconnected_at = now.wall;

@@ -436,8 +436,11 @@ void Subscribing::finish(Pending& pending, std::vector<std::vector<mqtt::Message
     world_.sender.resume(*channel, PauseReason::subscribes);
   }
   if (!awaits_group(*channel)) world_.sender.resume(*channel, PauseReason::group);
+  if (world_.consumers != nullptr) {
+    for (const Accepted& one : pending.accepted)
+      world_.consumers->subscription_changed(*channel->session, one.filter);
+  }
   check_memberships(pending, *channel->session);
-  if (world_.consumers != nullptr) world_.consumers->groups_changed(*channel->session);
   if (pending.unsubscribes) {
     world_.sender.unsuback(*channel, *pending.packet_id, pending.codes);
   } else if (pending.packet_id) {
@@ -557,7 +560,7 @@ ReasonCode Subscribing::leave(Session& session, std::string_view filter) {
   if (weight) {
     world_.journal.unsubscribe(session, name);
     world_.node.router.share(name, *weight);
-    if (world_.consumers != nullptr) world_.consumers->groups_changed(session);
+    if (world_.consumers != nullptr) world_.consumers->subscription_changed(session, name);
     routes_changed_ = true;
   }
   if (!weight && !asked) return ReasonCode::no_subscription_existed;

@@ -12,6 +12,11 @@ namespace meshmq::node {
 
 namespace {
 
+/// Dead letters stay with their queue.
+std::string_view main_lane_of_queue(std::string_view lane) {
+  return lane.ends_with("/dead") ? lane.substr(0, lane.rfind('/')) : lane;
+}
+
 bool some_peer_is_stopping(const cluster::Cluster& cluster) {
   const auto runs = [&](const std::string& node) { return cluster.running(node); };
   return std::ranges::count_if(cluster.membership().others(), runs) > std::ssize(cluster.lasting());
@@ -71,12 +76,13 @@ void SessionSpread::list() {
 void SessionSpread::handle(MovableSessions& m) {
   if (m.round != round_) return;
   for (auto& [client_id, bytes] : m.sessions) {
-    const bool of_sink = client_id.starts_with(broker::lane_prefix);
-    if ((broker::is_lane(client_id) && !of_sink) || !moves_.has_session(client_id)) continue;
-    const std::size_t bytes_max = of_sink ? config_.broker.paging.bulk.bytes : failover_queue_bytes;
+    const bool is_lane = broker::is_lane(client_id);
+    // A move would pause a queue for a second time.
+    if ((for_failover_ && broker::is_queue_lane(client_id)) || !moves_.has_session(client_id)) continue;
+    const std::size_t bytes_max = is_lane ? config_.broker.paging.bulk.bytes : failover_queue_bytes;
     if (for_failover_ && (bytes > bytes_max || !promoted_.contains(moves_.key_of(client_id)))) continue;
     const RowStamp stamp = moves_.row_of(client_id).stamp;
-    (of_sink ? lanes_ : clients_).push_back({std::move(client_id), bytes, stamp});
+    (is_lane ? lanes_ : clients_).push_back({std::move(client_id), bytes, stamp});
   }
   if (!m.last || --unanswered_ != 0) return;
   if (for_failover_) return plan_after_failover();
@@ -122,6 +128,11 @@ void SessionSpread::plan_lanes(const SessionCounts& others) {
   std::map<std::string_view, std::size_t> here;
   for (const Candidate& lane : lanes) ++here[broker::resource_of_lane(lane.client_id)];
   for (Candidate& lane : lanes) {
+    if (broker::is_queue_lane(lane.client_id)) {
+      lane.node = nodes[hash_bytes(main_lane_of_queue(lane.client_id)) % nodes.size()];
+      if (lane.node != config_.name) planned_.push_back(lane);
+      continue;
+    }
     const std::string_view sink = broker::resource_of_lane(lane.client_id);
     lane.node =
         nodes[(hash_bytes(sink) % nodes.size() + broker::index_of_lane(lane.client_id)) % nodes.size()];

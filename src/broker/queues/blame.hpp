@@ -1,0 +1,21 @@
+#pragma once
+// What the end of a lease says about its message.
+
+#include "broker/contract/parking.hpp"
+#include "broker/contract/queue_catalog.hpp"
+#include "broker/queues/lease_signals.hpp"
+
+namespace meshmq::broker {
+
+struct Blame {
+  bool is_dead = false;
+  Duration delay{0};
+};
+
+/// Updates the history of a message that was not acknowledged. It can die only on a connection that held
+/// nothing else, and ends at most `deliveries_max` + 1 connections.
+Blame blame(const DeclaredQueue& queue, Attempts& attempts, LeaseOutcome outcome);
+/// Of the last failure; a literal.
+std::string_view failure_reason(const Attempts& attempts);
+
+}  // namespace meshmq::broker
