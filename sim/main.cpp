@@ -19,6 +19,7 @@
 #include "sim/scenarios/deletions.hpp"
 #include "sim/scenarios/hanging.hpp"
 #include "sim/scenarios/openings.hpp"
+#include "sim/scenarios/parking.hpp"
 #include "sim/simulation.hpp"
 
 namespace {
@@ -34,6 +35,7 @@ struct Scenarios {
   bool openings = false;
   bool deletions = false;
   bool hanging = false;
+  bool parking = false;
   bool backends = false;
   bool combined = false;
   meshmq::sim::PlanRequest plan;
@@ -52,6 +54,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.openings) return Openings(seed, options.verbose).run();
   if (scenarios.deletions) return Deletions(seed, options.verbose).run();
   if (scenarios.hanging) return Hanging(seed, options.verbose).run();
+  if (scenarios.parking) return run_parking(seed, options.verbose);
   if (scenarios.backends) return run_backends(seed, options.verbose);
   if (scenarios.order) return Order(seed, options.verbose).run();
   if (scenarios.exclusive) return Exclusive(seed, options.verbose).run();
@@ -94,6 +97,7 @@ int main(int argc, char** argv) {
   app.add_flag("--openings", scenarios.openings, "clients come to nodes as soon as they are open");
   app.add_flag("--deletions", scenarios.deletions, "rows are deleted, and old disks come back");
   app.add_flag("--hanging", scenarios.hanging, "a node stands still while clients subscribe elsewhere");
+  app.add_flag("--parking", scenarios.parking, "some keys of a queue and a sink are stuck");
   app.add_flag("--backends", scenarios.backends, "a backend of access is slow, dies and comes back");
   app.add_flag("--verbose", options.verbose, "print logs and faults");
   CLI11_PARSE(app, argc, argv);
