@@ -269,18 +269,27 @@ AclFile parse_acl(std::string_view text, const std::string& path) {
   return file;
 }
 
-AclFile read_acl_file(const std::string& path) {
-  errno = 0;
-  std::ifstream input(path, std::ios::binary);
-  const auto bytes = read_at_most(input, acl_file_megabytes_max, path);
-  if (!bytes) return {nullptr, {bytes.error().message}};
-  if (!input.is_open() || input.bad()) {
-    const int code = errno != 0 ? errno : EIO;
-    return {nullptr, {fmt::format("cannot read {}: {}", path, std::strerror(code))}};
+Result<std::string> acl_text(const std::string& value) {
+  if (value.empty()) return std::string(default_acl());
+  if (value.starts_with(node::inline_acl_prefix)) {
+    const auto decoded = node::from_inline_acl(value);
+    if (!decoded) return fail(Errc::malformed, "acl_file: invalid Base64");
+    return checked_text(*decoded, "acl_file", '%');
   }
-  const auto text = checked_text(*bytes, path, '%');
+  if (!is_acl_path(value)) return value == "none" ? std::string() : value;
+  errno = 0;
+  std::ifstream input(value, std::ios::binary);
+  auto bytes = read_at_most(input, acl_file_megabytes_max, value);
+  if (!bytes) return bytes;
+  if (input.is_open() && !input.bad()) return checked_text(*bytes, value, '%');
+  return fail(Errc::io, fmt::format("cannot read {}: {}", value, std::strerror(errno != 0 ? errno : EIO)));
+}
+
+AclFile read_acl_file(const std::string& path) {
+  const auto text = acl_text(path);
   if (!text) return {nullptr, {text.error().message}};
-  return is_mosquitto_acl(*text) ? parse_mosquitto_acl(*text, path) : parse_acl(*text, path);
+  const std::string name = is_acl_path(path) ? path : "acl_file";
+  return is_mosquitto_acl(*text) ? parse_mosquitto_acl(*text, name) : parse_acl(*text, name);
 }
 
 std::string_view default_acl() {

@@ -5,7 +5,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/result.hpp"
 #include "broker/acl/acl_rule.hpp"
+#include "node/access/inline_acl.hpp"
 
 namespace meshmq::access {
 
@@ -26,12 +28,14 @@ struct AclFile {
 ///
 /// `path` is for errors.
 AclFile parse_acl(std::string_view text, const std::string& path);
-/// Of either form, this or mosquitto's (mosquitto_acl.hpp).
+/// The text of the rules that a value of acl_file names or contains.
+Result<std::string> acl_text(const std::string& value);
+/// Of either form, this or mosquitto's (mosquitto_acl.hpp). `path` is any value of acl_file.
 AclFile read_acl_file(const std::string& path);
 
 /// False if the value of acl_file is `none`, or the rules themselves.
 inline bool is_acl_path(std::string_view value) {
-  return value != "none" && !value.starts_with('{');
+  return value != "none" && !value.starts_with('{') && !value.starts_with(node::inline_acl_prefix);
 }
 
 /// EMQ X 4.3's shipped rules. They apply where acl_file is not set and acl_nomatch is allow.

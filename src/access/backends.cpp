@@ -23,7 +23,8 @@ Result<std::vector<BackendSlot>> backend_slots(const config::Access& options) {
   std::vector<BackendSlot> slots;
   for (const BackendSlot& kind : kinds) {
     for (const std::string& name : config::backends_of_kind(kind.name)) {
-      if (options.named_backends.contains(name)) slots.push_back({name, kind.make});
+      if (options.named_backends.contains(name) && !options.disabled_backends.contains(name))
+        slots.push_back({name, kind.make});
     }
   }
   if (slots.size() <= broker::backends_max) return slots;

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "config/emqx5/sections.hpp"
 #include "mqtt/properties.hpp"
 #include "os/system_entropy.hpp"
 #include "rule/attributes/attribute_expression.hpp"
@@ -102,6 +103,31 @@ struct AttributeExpressions {
   }
 };
 
+std::string name_in_emqx(const std::string& name) {
+  if (name == config::emqx5::own_name("external")) return "external";
+  return name == config::emqx5::default_name ? "default" : name;
+}
+
+struct PreconditionExpression {
+  rule::AttributeExpression expression;
+  rule::Variables environment;
+  std::map<std::uint16_t, std::string> listeners;  ///< by port
+
+  std::optional<bool> operator()(const node::AuthQuestion& client) const {
+    rule::Value variables = client_variables(client, {});
+    variables.set("cn", client.cn).set("cert_common_name", client.cn);
+    variables.set("dn", client.dn).set("cert_subject", client.dn).set("zone", name_in_emqx(client.zone));
+    variables.set("listener", listeners.contains(client.port) ? listeners.at(client.port) : "");
+    rule::Value attributes = rule::Value::object();
+    for (const auto& [name, value] : client.attributes) attributes.set(name, value);
+    variables.set("client_attrs", std::move(attributes));
+    os::SystemEntropy random;
+    const auto result = expression.evaluate(variables, {.random = &random, .variables = &environment});
+    if (!result && result.error().code != Errc::not_found) return std::nullopt;
+    return result.value_or("") == "true";
+  }
+};
+
 }  // namespace
 
 Result<node::InitialAttributes> make_initial_attributes(const std::map<std::string, std::string>& expressions,
@@ -117,6 +143,27 @@ Result<node::InitialAttributes> make_initial_attributes(const std::map<std::stri
     compiled.computations.emplace_back(name, *std::move(computation));
   }
   return node::InitialAttributes(std::move(compiled));
+}
+
+Result<node::Preconditions> make_preconditions(const config::Config& config) {
+  std::map<std::uint16_t, std::string> listeners;
+  for (const config::Listener& listener : config.listeners) {
+    if (listener.port != 0 || listener.kind == "unix")
+      listeners[listener.port] = listener.kind + ":" + name_in_emqx(listener.name);
+  }
+  static const RE2 listener_variable(R"([(,]\s*listener\s*[,)])");
+  node::Preconditions conditions;
+  for (const auto& [backend, text] : config.access.preconditions) {
+    auto expression = rule::AttributeExpression::parse_precondition(text);
+    if (listeners.size() != config.listeners.size() && RE2::PartialMatch(text, listener_variable))
+      expression =
+          fail(Errc::unsupported, "the variable listener needs a fixed port of its own for each listener");
+    if (!expression)
+      return fail(Errc::invalid_argument,
+                  fmt::format("auth.{}.precondition: {}", backend, expression.error().message));
+    conditions[backend] = PreconditionExpression{*expression, config.node.rules.variables, listeners};
+  }
+  return conditions;
 }
 
 bool is_sql_attribute(const std::string& expression) {

@@ -6,6 +6,7 @@
 
 #include "base/log.hpp"
 #include "base/result.hpp"
+#include "config/contract/config.hpp"
 #include "node/access/auth_backend.hpp"
 #include "rule/sql/statement.hpp"
 
@@ -16,6 +17,9 @@ namespace meshmq::access {
 Result<node::InitialAttributes> make_initial_attributes(const std::map<std::string, std::string>& expressions,
                                                         rule::Variables environment = {}, Logger log = {},
                                                         bool prefer_sql = false);
+
+/// The keys auth.*.precondition. They see zones and listeners by their names in EMQX 5.
+Result<node::Preconditions> make_preconditions(const config::Config& config);
 
 /// Whether the expression is valid SQL, the only language of version 0.2.
 bool is_sql_attribute(const std::string& expression);

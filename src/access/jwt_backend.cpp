@@ -71,8 +71,8 @@ class RemoteKeySet {
     retry_ = found ? Duration()
                    : std::clamp<Duration>(2 * retry_, std::chrono::seconds(1), std::chrono::seconds(30));
     timer_.expires_after(found ? interval_ : std::min(interval_, retry_));
-    timer_.async_wait([this](boost::system::error_code cancelled) {
-      if (!cancelled) fetch();
+    timer_.async_wait([this, alive = std::weak_ptr(alive_)](boost::system::error_code cancelled) {
+      if (!cancelled && !alive.expired()) fetch();
     });
     fetched_();
   }
@@ -83,6 +83,7 @@ class RemoteKeySet {
   http::Client client_;
   boost::asio::steady_timer timer_;
   http::Cancel request_;
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();  ///< an expired timer cannot be cancelled
   std::vector<JwtKey> keys_;
   std::string error_;
   Duration retry_{};
@@ -122,8 +123,11 @@ class JwtBackend final : public node::AuthBackend {
       sources_.push_back(settings.key("secret"));
     }
     if (settings.has("pubkey")) {
-      const std::string written = settings.text("pubkey");
+      std::string written = settings.text("pubkey");
       const bool is_pem = written.starts_with("-----BEGIN");
+      // A cluster-wide value is a single line.
+      for (std::size_t at = 0; is_pem && (at = written.find("\\n", at)) != std::string::npos;)
+        written.replace(at, 2, "\n");
       const auto pem =
           is_pem ? Result<std::string>(written) : tls::read_text({settings.key("pubkey"), written});
       if (!pem) return tl::unexpected(pem.error());

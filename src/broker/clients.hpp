@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/access_findings.hpp"
 #include "broker/channel/connect/closing.hpp"
 #include "broker/channel/subscribe/subscribing.hpp"
 #include "broker/contract/client_info.hpp"
@@ -47,6 +48,10 @@ class Clients {
   /// Disconnects the clients that `judge` rejects; with a client id, only that one is checked. Their sessions
   /// are kept.
   void review(std::string_view client_id, Review judge, Now now);
+  /// Marks the connected clients that `has_old_password` selects, for review_access().
+  void note_changed_passwords(std::function<bool(const ConnectedClient&)> has_old_password, Now now);
+  /// Runs an AccessReview in a job.
+  void review_access(ReviewOptions options, Now now, std::function<void(const AccessFindings&)> done);
   /// Starts or stops refusing CONNECT with 0x9C (Use another server).
   void turn_away(bool on);
   /// Drops all wills, closes all connections and refuses new ones, or ends that.

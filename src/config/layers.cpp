@@ -36,11 +36,18 @@ void add_fallbacks(Merged& merged, std::vector<Setting> fallbacks) {
   for (const Setting& setting : fallbacks) merged.settings[setting.key] = setting;
 }
 
+/// The API and the dashboard save a new listener with `enable`, so that the default listener stays open.
+bool is_added_listener(const Source& source, const Setting& address) {
+  return address.origin.starts_with("conf set") &&
+         std::ranges::count(source.settings, address.key + ".enable", &Setting::key) > 0;
+}
+
 void add(Merged& merged, const Source& source) {
   merged.errors.insert(merged.errors.end(), source.errors.begin(), source.errors.end());
   merged.warnings.insert(merged.warnings.end(), source.warnings.begin(), source.warnings.end());
   for (const Setting& setting : source.settings) {
-    merged.listener_named = merged.listener_named || names_listener(setting.key);
+    merged.listener_named =
+        merged.listener_named || (names_listener(setting.key) && !is_added_listener(source, setting));
     merged.dashboard_named = merged.dashboard_named || setting.key == "dashboard.listener.http" ||
                              (setting.explicit_one && names_listener(setting.key));
     if (setting.key == "dashboard.listener.http")
@@ -214,6 +221,43 @@ void add_installed_acl(const std::string& config_file, Source& source) {
     source.defaults.push_back({"acl_file", acl.string(), "installed"});
 }
 
+/// Drops comments and line breaks, except in quotes.
+std::string on_one_line(std::string_view text, std::string_view comment) {
+  std::string line;
+  char quote = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    if (quote == 0 && text.substr(i).starts_with(comment)) {
+      i = std::min(text.find('\n', i), text.size()) - 1;
+    } else if (quote == 0) {
+      line += c == '\n' ? ' ' : c;
+      if (c == '"' || c == '\'') quote = c;
+    } else {
+      line += c == '\\' ? text.substr(i++, 2) : text.substr(i, 1);
+      if (c == quote) quote = 0;
+    }
+  }
+  return std::string(trim(line));
+}
+
+void inherit_zone_settings(Merged& merged) {
+  auto& settings = merged.settings;
+  std::vector<Setting> inherited;  // those of nearer ancestors first
+  for (const auto& [key, setting] : settings) {
+    if (!matches("zone.*.inherits", key)) continue;
+    const std::string heir = key.substr(0, key.rfind('.') + 1);
+    std::set<std::string> seen;
+    for (auto link = settings.find(key); link != settings.end() && seen.insert(link->first).second;) {
+      const std::string base = fmt::format("zone.{}.", link->second.value);
+      for (const auto& [name, one] : settings) {
+        if (name.starts_with(base)) inherited.emplace_back(one).key = heir + name.substr(base.size());
+      }
+      link = settings.find(base + "inherits");
+    }
+  }
+  for (const Setting& setting : inherited) settings.try_emplace(setting.key, setting);
+}
+
 Merged merge_layers(const Layers& layers, bool implies_tls) {
   Merged merged;
   if (layers.emqx5.found) add_emqx5_defaults(merged, layers, implies_tls);
@@ -227,6 +271,7 @@ Merged merge_layers(const Layers& layers, bool implies_tls) {
   for (const Source* source : later) add(merged, *source);
   merged.overridden = overrides_of(layers.file, later);
   merged.files = layers.file.files;
+  inherit_zone_settings(merged);
   drop_options_of_closed_listeners(merged, layers.emqx5.defaults);
   drop_options_of_closed_listeners(merged, layers.emqx5.settings);
   disable_ignored_hook_servers(merged, layers.emqx5.settings);
@@ -267,6 +312,7 @@ Result<Saved> read_saved(const Request& request) {
   const std::filesystem::path directory = data_dir(merge(read_layers(request)));
   auto cluster = read_values(directory / Saved::cluster_file);
   if (!cluster) return tl::unexpected<Error>(std::move(cluster.error()));
+  cluster->merge(read_values(directory / Saved::acl_copy_file).value_or(Values()));
   auto node = read_values(directory / Saved::node_file);
   if (!node) return tl::unexpected<Error>(std::move(node.error()));
   auto pinned = read_pins(directory / Saved::pinned_file);
@@ -304,6 +350,12 @@ bool can_be_saved(std::string_view key, std::string_view value) {
   const Source read = parse_file(fmt::format("{} = {}\n", key, value), "");
   return read.errors.empty() && read.settings.size() == 1 && read.settings[0].key == key &&
          read.settings[0].value == value;
+}
+
+std::string shareable(const std::string& key, const std::string& value) {
+  if (key == "acl_file" && value.starts_with('{')) return on_one_line(value, "%");
+  // In MySQL, `#` may begin a comment too.
+  return key.ends_with("_query") && value.find('#') == std::string::npos ? on_one_line(value, "--") : value;
 }
 
 Merged merge(const Layers& layers) {

@@ -24,6 +24,9 @@ struct Saved {
   static constexpr const char* cluster_file = "conf-set-cluster.conf";
   static constexpr const char* node_file = "conf-set.conf";
   static constexpr const char* pinned_file = "pinned.conf";
+  /// This key of `cluster` has a file of its own, which earlier releases do not read.
+  static constexpr const char* acl_copy_key = "cluster.acl_copy";
+  static constexpr const char* acl_copy_file = "conf-set-acl.conf";
 
   Values cluster;
   Values node;
@@ -77,6 +80,8 @@ std::string format_pins(const Values& pins);
 Result<Values> parse_pins(const std::string& text);
 /// Whether a file can hold the value: it is one line and nothing of it looks like a comment.
 bool can_be_saved(std::string_view key, std::string_view value);
+/// Puts ACL rules or a query on one line, without their comments. Other values stay as they are.
+std::string shareable(const std::string& key, const std::string& value);
 
 /// A key of the configuration file for which a later source has another value.
 struct Override {

@@ -79,7 +79,7 @@ class Loader {
     result_.warnings = std::move(merged.warnings);
     settings_ = merged.settings;
     if (!merged.listener_named)
-      settings_["listener.tcp.external"] = {"listener.tcp.external", "0.0.0.0:1883", "default"};
+      settings_.insert({"listener.tcp.external", {"listener.tcp.external", "0.0.0.0:1883", "default"}});
     if (!merged.dashboard_named)
       settings_["dashboard.listener.http"] = {"dashboard.listener.http", "127.0.0.1:18083", "default"};
     result_.merged = std::move(merged);
@@ -88,6 +88,7 @@ class Loader {
     make_listeners();
     make_zones();
     apply_keys();
+    std::erase_if(result_.config.listeners, [](const Listener& listener) { return !listener.enable; });
     arrange_hook_servers(result_.config);
     make_listener_zones();
     name_zones();
@@ -414,6 +415,10 @@ class Loader {
     const std::size_t name = zone ? 5 : setting.key.find('.', 9) + 1;
     const std::string group = setting.key.substr(0, setting.key.find('.', name));
     if (!warned_groups_.insert(group).second) return;
+    const auto is_heir = [&](const auto& one) {
+      return matches("zone.*.inherits", one.first) && "zone." + one.second.value == group;
+    };
+    if (std::ranges::any_of(result_.merged.settings, is_heir)) return;
     result_.warnings.push_back(
         zone ? fmt::format("{}: {}: no effect, no listener uses this zone", setting.origin, group)
              : fmt::format("{}: {}: no effect, {} itself is not set", setting.origin, setting.key, group));

@@ -1,6 +1,7 @@
 #include "exhook/dispatcher.hpp"
 
 #include <fmt/format.h>
+#include <algorithm>
 
 namespace meshmq::exhook {
 
@@ -66,33 +67,57 @@ bool is_wanted(const ServerStatus& server, const Job& job) {
 
 }  // namespace
 
+HookServer& Dispatcher::add(ServerSettings settings, Channel& channel) {
+  Order order = *order_;
+  order.push_back(&prepare(std::move(settings), channel));
+  set_order(std::move(order));
+  return servers_.back();
+}
+
+void Dispatcher::set_order(Order order) {
+  order_ = std::make_shared<const Order>(std::move(order));
+  std::erase_if(orders_, [](const auto& one) { return one.expired(); });
+  orders_.push_back(order_);
+}
+
+bool Dispatcher::uses(const HookServer& server) const {
+  return std::ranges::any_of(orders_, [&](const auto& one) {
+    const auto order = one.lock();
+    return order && std::ranges::count(*order, &server) > 0;
+  });
+}
+
+void Dispatcher::remove(const HookServer& server) {
+  servers_.remove_if([gone = &server](const HookServer& one) { return &one == gone; });
+}
+
 void Dispatcher::submit(Batch batch, Now now) {
   for (Job& job : batch.jobs) {
     if (is_event(job.hook)) {
       replies_[batch.from].event_bytes += job.footprint();
       broadcast(job, now);
     } else {
-      advance(std::make_shared<Walk>(Walk{batch.from, std::move(job)}), now);
+      advance(std::make_shared<Walk>(Walk{batch.from, std::move(job), order_}), now);
     }
   }
   for (const auto& [hook, count] : batch.dropped) {
-    for (HookServer& server : servers_) {
-      if (server.status().hooks.contains(hook)) server.count_dropped(hook, count, now);
+    for (HookServer* server : *order_) {
+      if (server->status().hooks.contains(hook)) server->count_dropped(hook, count, now);
     }
   }
 }
 
 void Dispatcher::broadcast(const Job& event, Now now) {
-  for (HookServer& server : servers_) {
-    if (server.status().handles(event.hook, event.topic))
-      server.submit({event.hook, event.order_key, event.request, event.v1_fields}, now);
+  for (HookServer* server : *order_) {
+    if (server->status().handles(event.hook, event.topic))
+      server->submit({event.hook, event.order_key, event.request, event.v1_fields}, now);
   }
 }
 
 void Dispatcher::advance(const std::shared_ptr<Walk>& walk, Now now) {
   const Job& job = walk->job;
-  while (walk->next < servers_.size()) {
-    HookServer& server = servers_[walk->next++];
+  while (walk->next < walk->order->size()) {
+    HookServer& server = *(*walk->order)[walk->next++];
     if (!server.status().version) walk->outcome.is_provisional = true;
     if (!is_wanted(server.status(), job)) continue;
     if (job.is_garbled) {
@@ -145,13 +170,13 @@ std::vector<std::pair<Requester, Reply>> Dispatcher::take_replies() {
 
 bool Dispatcher::take_changed() {
   std::uint64_t changes = 0;
-  for (const HookServer& server : servers_) changes += server.status().changes;
+  for (const HookServer* server : *order_) changes += server->status().changes;
   return std::exchange(changes_, changes) != changes;
 }
 
 Status Dispatcher::status() const {
   Status all;
-  for (const HookServer& server : servers_) all.push_back(server.status());
+  for (const HookServer* server : *order_) all.push_back(server->status());
   return all;
 }
 

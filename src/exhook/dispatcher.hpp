@@ -2,7 +2,7 @@
 // Passes each job through the hook servers that want it.
 
 #include <cstddef>
-#include <deque>
+#include <list>
 #include <map>
 #include <memory>
 #include <utility>
@@ -18,11 +18,22 @@ class Dispatcher {
  public:
   Dispatcher(BrokerInfo broker, Logger log) : requests_(std::move(broker)), log_(log) {}
 
-  /// `channel` must outlive the dispatcher. The first tick() changes the server.
-  HookServer& add(ServerSettings settings, Channel& channel) {
+  using Order = std::vector<HookServer*>;
+
+  /// A server that loads, but gets no jobs before set_order() names it. `channel` must outlive it. The first
+  /// tick() changes the server.
+  HookServer& prepare(ServerSettings settings, Channel& channel) {
     return servers_.emplace_back(std::move(settings), requests_, channel, log_);
   }
-  std::deque<HookServer>& servers() { return servers_; }
+  /// The same, and appends it to the order.
+  HookServer& add(ServerSettings settings, Channel& channel);
+  /// Jobs that have begun keep their servers.
+  void set_order(Order order);
+  const Order& servers() const { return *order_; }
+  /// Whether a job, new or running, can still reach the server.
+  bool uses(const HookServer& server) const;
+  /// The server must be unused.
+  void remove(const HookServer& server);
 
   void submit(Batch batch, Now now);
   void tick(Now now);
@@ -36,6 +47,7 @@ class Dispatcher {
   struct Walk {
     Requester from = 0;
     Job job{};
+    std::shared_ptr<const Order> order{};
     Outcome outcome{};
     std::size_t next = 0;  ///< server
   };
@@ -47,7 +59,9 @@ class Dispatcher {
 
   const Requests requests_;
   const Logger log_;
-  std::deque<HookServer> servers_;
+  std::list<HookServer> servers_;
+  std::shared_ptr<const Order> order_ = std::make_shared<const Order>();
+  std::vector<std::weak_ptr<const Order>> orders_;  ///< also the earlier ones
   std::map<Requester, Reply> replies_;
   std::uint64_t changes_ = 0;
   bool warned_of_v1_result_ = false;

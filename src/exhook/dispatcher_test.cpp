@@ -24,6 +24,19 @@ TEST_F(DispatcherTest, WithoutAutoReconnectAFailedServerKeepsDenying) {
   EXPECT_EQ(outcomes().at(0).verdict, Verdict::failed);
 }
 
+TEST_F(DispatcherTest, AJobFinishesWithTheServersThatItBeganWith) {
+  add_loaded();
+  add_loaded();
+  HookServer& removed = *dispatcher.servers()[1];
+  submit(Hook::client_authenticate);
+  dispatcher.set_order({dispatcher.servers()[0]});
+  EXPECT_TRUE(dispatcher.uses(removed));
+  respond();
+  removed.responded(channels[1].sent.at(0).id, Writer().varint(3, 1).take(), now);
+  EXPECT_EQ(outcomes().at(0).verdict, Verdict::allow);
+  EXPECT_FALSE(dispatcher.uses(removed));
+}
+
 TEST_F(DispatcherTest, ContinuePassesItsValueOnAndALaterFailureOverridesIt) {
   add_loaded();
   add_loaded();
@@ -56,7 +69,7 @@ TEST_F(DispatcherTest, APublishWaitsForItsClientsEventsExceptThoseOfMessages) {
     ASSERT_EQ(running(), 1U);
     EXPECT_EQ(respond(), method);
   }
-  EXPECT_TRUE(dispatcher.servers()[0].is_idle());
+  EXPECT_TRUE(dispatcher.servers()[0]->is_idle());
 }
 
 TEST_F(DispatcherTest, EventsLeaveRoomForOtherCallsWhichAllFailIfTheServerIsSilent) {
@@ -86,7 +99,7 @@ TEST_F(DispatcherTest, ARefusedCallIsRepeatedAndKeepsItsPlace) {
   add_loaded({.refuse_on_failure = true});
   submit(Hook::message_publish, "c");
   submit(Hook::client_connected, "c");
-  dispatcher.servers()[0].disconnected(0, false);
+  dispatcher.servers()[0]->disconnected(0, false);
   respond(fail(Errc::refused, "closed"));
   wait(100ms);
   EXPECT_EQ(respond(all_hooks()), "OnProviderLoaded");
@@ -117,10 +130,10 @@ TEST_F(DispatcherTest, ASilentServerGoesDownAndItsEventsWaitForIt) {
 TEST_F(DispatcherTest, AFailureDoesNotOvertakeAnEarlierMessageOfItsClient) {
   add_loaded();
   submit(Hook::message_publish, "c");
-  dispatcher.servers()[0].disconnected(0, false);
+  dispatcher.servers()[0]->disconnected(0, false);
   wait(100ms);
   submit(Hook::message_publish, "c");
-  dispatcher.servers()[0].responded(channels[0].sent.back().id, fail(Errc::io, "13"), now);
+  dispatcher.servers()[0]->responded(channels[0].sent.back().id, fail(Errc::io, "13"), now);
   submit(Hook::message_publish, "c");
   respond();
   std::vector<std::uint64_t> order;

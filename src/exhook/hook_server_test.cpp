@@ -88,7 +88,7 @@ TEST_F(HookServerTest, CallsOutliveAnyNumberOfGoawaysAndDoNotWaitForTheLoad) {
   add_loaded();
   submit(Hook::message_publish, "c");
   for (int i = 0; i < 10; ++i) {
-    dispatcher.servers()[0].disconnected(0, true);
+    dispatcher.servers()[0]->disconnected(0, true);
     EXPECT_EQ(respond(fail(Errc::refused, "GOAWAY")), "OnMessagePublish");
     wait(100ms);
   }
@@ -131,7 +131,7 @@ TEST_F(HookServerTest, AMessageOnADeadConnectionIsRepeatedOnANewOne) {
   wait(2500ms);
   EXPECT_EQ(channels[0].probes, 1);
   wait(2500ms);
-  dispatcher.servers()[0].disconnected(0, false);
+  dispatcher.servers()[0]->disconnected(0, false);
   respond(unavailable);
   wait(100ms);
   respond(all_hooks());
@@ -160,7 +160,7 @@ TEST_F(HookServerTest, AHookOfOneReplicaAppliesToAllClientsAndFailsClosed) {
   EXPECT_EQ(std::ranges::count(channels[0].sent, 0, &RecordingChannel::Sent::index), 20);
   while (running() != 0) respond();
   outcomes();
-  dispatcher.servers()[0].disconnected(0, false);
+  dispatcher.servers()[0]->disconnected(0, false);
   submit(Hook::client_authenticate);
   wait(100ms);
   EXPECT_TRUE(outcomes().empty());
@@ -208,7 +208,7 @@ TEST_F(HookServerTest, ALoginLeavesADeadConnectionInTimeToTryAnother) {
 
 TEST_F(HookServerTest, TheAlarmForUncheckedMessagesOutlastsTheOutage) {
   add_loaded();
-  dispatcher.servers()[0].disconnected(0, false);
+  dispatcher.servers()[0]->disconnected(0, false);
   wait(100ms);
   respond(fail(Errc::io, "13"));
   submit(Hook::message_publish);
@@ -236,7 +236,7 @@ TEST_F(HookServerTest, UnderRandomFaultsEveryJobEndsAndAClientsMessagesStayInOrd
     }
     if (random.percent(5)) wait(Duration(random.below(3000)));
     if (!is_calm && random.percent(2))
-      dispatcher.servers()[0].disconnected(static_cast<PoolIndex>(step % 2), random.percent(50));
+      dispatcher.servers()[0]->disconnected(static_cast<PoolIndex>(step % 2), random.percent(50));
     if (sent.empty()) continue;
     std::swap(sent.front(), sent[random.below(sent.size())]);
     !is_calm&& random.percent(30) ? respond(fail(errors[random.below(4)], "fault")) : respond(all_hooks());
@@ -248,7 +248,7 @@ TEST_F(HookServerTest, UnderRandomFaultsEveryJobEndsAndAClientsMessagesStayInOrd
     ASSERT_LT(std::exchange(last[outcome.token % 5], outcome.token), outcome.token);
   }
   EXPECT_EQ(awaited, 0U);
-  EXPECT_TRUE(status().up && dispatcher.servers()[0].is_idle());
+  EXPECT_TRUE(status().up && dispatcher.servers()[0]->is_idle());
 }
 
 }  // namespace

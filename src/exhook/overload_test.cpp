@@ -99,7 +99,7 @@ TEST_F(HookOverloadTest, AFewHangingCallsDoNotBlockTheOthers) {
 TEST_F(HookOverloadTest, AServerThatShedsItsReloadStaysUp) {
   add_loaded();
   for (const bool graceful : {true, true, false, true}) {
-    dispatcher.servers()[0].disconnected(0, graceful);
+    dispatcher.servers()[0]->disconnected(0, graceful);
     wait(1s);
     EXPECT_EQ(respond(shed), "OnProviderLoaded");
     publish(1);

@@ -188,6 +188,14 @@ constexpr Field config_changes[] = {
             {"changes", "any", "An object of keys and values; an empty or null value removes the override"}),
     {"cluster", "boolean", "Apply the changes on all nodes", true},
 };
+constexpr Field config_live_changes[] = {config_changes[0]};
+constexpr Field config_test[] = {
+    {"group", "string", "Such as `auth.pgsql`, `listener.ssl.devices` or `exhook.server.audit`"},
+    config_changes[0],
+    {"username", "string", "For a backend to look up", true},
+    holding(Holds::secret, {"password", "string", "", true}),
+};
+constexpr Field acl_file_text[] = {{"rules", "string", "In EMQ X or mosquitto format"}};
 constexpr Field alarm[] = {
     {"name", "string", ""},
     {"message", "string", "Human-readable text"},
@@ -442,10 +450,12 @@ constexpr Shape table[] = {
     {"AccessBackend", "An authentication or ACL backend", access_backend},
     {"AccessChain", "A node's chain of authentication and ACL backends", access_chain},
     {"AccessClient", "Credentials to test", access_client},
+    {"AccessFindings", "What the access policy no longer allows on a node", access_findings},
     {"AccessForget", "Whose cached results to clear; set exactly one field", access_forget},
     {"AccessOpinion", "One backend's result for a client", access_opinion},
     {"AccessTrial", "The result of a login test", access_trial},
     {"AccessZone", "The order of backends in a zone", access_zone},
+    {"AclFile", "The text of the ACL file", acl_file_text},
     {"AclList", "An ordered ACL list", built_in_shapes::acl_list},
     {"AclListRule", "A rule of an ordered ACL list", built_in_shapes::acl_list_rule},
     {"AclRule", "A stored ACL rule", built_in_shapes::acl_rule},
@@ -470,6 +480,8 @@ constexpr Shape table[] = {
     {"ConfigChange", "The result of a configuration change", config_change},
     {"ConfigChanges", "Configuration changes to apply", config_changes},
     {"ConfigEntry", "A configuration key and its value", config_entry},
+    {"ConfigLiveChanges", "Configuration changes for all nodes", config_live_changes},
+    {"ConfigTest", "Settings to try", config_test},
     {"DataImport", "The result of an import", data_import},
     {"DelayedMessage", "A delayed message", delayed_message},
     {"DeliveryExplanation", "Whether a client would receive a message, and why", delivery_explanation},

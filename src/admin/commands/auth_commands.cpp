@@ -18,6 +18,8 @@ constexpr UsageLine auth_usage[] = {
     {"auth forget username <Username>", "Clear cached results for a username, on all nodes"},
     {"auth forget clientid <ClientId>", "Clear cached results for a client ID, on all nodes"},
     {"auth forget all", "Clear all cached results, on all nodes"},
+    {"auth review", "List the clients and subscriptions that are no longer allowed, on all nodes"},
+    {"auth revoke", "Disconnect those clients and remove those subscriptions, on all nodes"},
 };
 
 struct ZoneChain {
@@ -120,13 +122,13 @@ bool run_auth(Context& context, const Call& call) {
     context.control.access().forget({call.words[1], call.words[2], call.words[3] == "rules"}, call.now);
     call.answer("ok\n", Json("ok"));
   } else {
-    return try_access(context, call);
+    return review_access(context, call) || try_access(context, call);
   }
   return true;
 }
 
 constexpr SecretArguments auth_secrets[] = {{SecretArguments::Kind::password_pair, "try"}};
-constexpr Command auth_rows[] = {{"auth", auth_usage, run_auth, auth_secrets, "status"}};
+constexpr Command auth_rows[] = {{"auth", auth_usage, run_auth, auth_secrets, "status,review"}};
 
 }  // namespace
 

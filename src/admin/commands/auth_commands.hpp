@@ -16,4 +16,7 @@ bool try_access(Context& context, const Call& call);
 void forget_answers(Context& context, const Call& call, const broker::Forgetting& what,
                     const std::string& only, const std::string& text);
 
+/// `auth review` and `auth revoke`; false: the words are no form of these.
+bool review_access(Context& context, const Call& call);
+
 }  // namespace meshmq::admin

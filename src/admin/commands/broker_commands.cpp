@@ -53,6 +53,14 @@ bool run_status(Context& context, const Call& call) {
     text += "All clients are refused: " + closed + "\n";
     members.emplace_back("closed", closed);
   }
+  if (const std::string why = context.access == nullptr ? "" : context.access->hindrance(); !why.empty()) {
+    text += "No clients are accepted: " + why + "\n";
+    members.emplace_back("access_hindrance", why);
+  }
+  if (const std::string found = context.access == nullptr ? "" : context.access->warning(); !found.empty()) {
+    text += "Warning: " + found + "\n";
+    members.emplace_back("access_warning", found);
+  }
   if (const std::string& open = context.defaults.anonymous_access; !open.empty()) {
     text += "Warning: " + open + "\n";
     members.emplace_back("warning", open);

@@ -6,6 +6,7 @@
 
 #include "admin/commands/command.hpp"
 #include "admin/context/configuration.hpp"
+#include "admin/operations/setting_groups.hpp"
 
 namespace meshmq::admin {
 
@@ -17,6 +18,12 @@ constexpr UsageLine conf_usage[] = {
     {"conf set <Key>=<Value> ... [--cluster]", "Set keys on this node, or on all nodes with --cluster"},
     {"conf unset <Key> ... [--cluster]", "Remove values set by conf set"},
     {"conf reload", "Reload the configuration file"},
+    {"conf apply <Key>=<Value> ...", "Set keys on all nodes, but only if none needs a restart"},
+    {"conf test <Group> [<Key>=<Value> ...]",
+     "Try a listener, backend or hook server without saving; also username= password="},
+    {"conf enable|disable|delete <Group>", "Switch or delete one, such as auth.http, on all nodes"},
+    {"conf acl", "Show the text of acl_file"},
+    {"conf acl set <Rules>", "Replace the text of acl_file on all nodes"},
 };
 
 void show(const Context& context, const Call& call, std::string_view prefix) {
@@ -92,6 +99,50 @@ bool unset(Context& context, const Call& call) {
   return !values.empty() && set(context, call, values);
 }
 
+bool apply_live(Context& context, const Call& call, const Result<ConfigValues>& values) {
+  if (values) {
+    change_cluster_config(context, *values, {.live = true}, call.now,
+                          [call](const auto& changes) { report(call, changes, ""); });
+  } else {
+    call.refuse(values.error().message);
+  }
+  return true;
+}
+
+bool test_settings(Context& context, const Call& call) {
+  GroupTest request{.group = call.words[1]};
+  for (const std::string& word : std::span(call.words).subspan(2)) {
+    const auto value = parse_assignment(word);
+    if (!value) return false;
+    if (value->first == "username" || value->first == "password") {
+      (value->first == "username" ? request.username : request.password) = value->second;
+    } else {
+      request.changes.push_back(*value);
+    }
+  }
+  test_group(context, request, call.now, [call](const Result<std::string>& result) {
+    result ? call.answer(*result + "\n", Json(*result)) : call.refuse(result.error().message);
+  });
+  return true;
+}
+
+bool run_live_conf(Context& context, const Call& call) {
+  const std::string& word = call.words[0];
+  if (ConfigValues values; word == "apply")
+    return assignments(call, values) && apply_live(context, call, values);
+  if (word == "test") return call.words.size() > 1 && test_settings(context, call);
+  if (call.is("enable", 1) || call.is("disable", 1))
+    return apply_live(context, call, group_switch(context, call.words[1], word == "enable"));
+  if (call.is("delete", 1)) return apply_live(context, call, group_deletion(context, call.words[1]));
+  if (call.is("acl", 2) && call.words[1] == "set")
+    return apply_live(context, call, acl_file_replacement(call.words[2]));
+  if (!call.is("acl", 0)) return false;
+  const auto text = context.configuration->acl_text();
+  text ? call.answer(text->ends_with('\n') ? *text : *text + "\n", Json(*text))
+       : call.refuse(text.error().message);
+  return true;
+}
+
 bool run_conf(Context& context, const Call& call) {
   if (call.words.empty() || context.configuration == nullptr) return false;
   const std::string& word = call.words[0];
@@ -112,13 +163,14 @@ bool run_conf(Context& context, const Call& call) {
   } else if (call.is("reload", 0)) {
     report(call, context.configuration->reload(), "Nothing has changed\n");
   } else {
-    return false;
+    return run_live_conf(context, call);
   }
   return true;
 }
 
-constexpr SecretArguments conf_secrets[] = {{SecretArguments::Kind::settings}};
-constexpr Command conf_rows[] = {{"conf", conf_usage, run_conf, conf_secrets, "show,get"}};
+constexpr SecretArguments conf_secrets[] = {{SecretArguments::Kind::omitted, "acl", 3},
+                                            {SecretArguments::Kind::settings}};
+constexpr Command conf_rows[] = {{"conf", conf_usage, run_conf, conf_secrets, "show,get,acl $"}};
 
 }  // namespace
 

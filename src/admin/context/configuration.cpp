@@ -6,13 +6,17 @@
 #include <boost/json/parse.hpp>
 #include <memory>
 
+#include <map>
 #include <set>
 #include "admin/context/context.hpp"
+#include "admin/context/switchable_group.hpp"
+#include "node/access/access_admin.hpp"
 
 namespace meshmq::admin {
 
 namespace {
 
+constexpr std::string_view acl_copy_setting = "cluster.acl_copy";
 constexpr ConfigResult config_results[] = {ConfigResult::changed, ConfigResult::restart,
                                            ConfigResult::refused, ConfigResult::later,
                                            ConfigResult::overridden};
@@ -34,9 +38,10 @@ class ClusterChange : public std::enable_shared_from_this<ClusterChange> {
  public:
   using Done = std::function<void(const std::vector<ConfigChange>&)>;
 
-  ClusterChange(Context& context, ConfigValues values, Now now, Done done)
+  ClusterChange(Context& context, ConfigValues values, ClusterOptions options, Now now, Done done)
       : context_(context),
         values_(std::move(values)),
+        options_(options),
         author_{context.audit.author().who, context.audit.author().from, context.name},
         now_(now),
         done_(std::move(done)) {}
@@ -50,7 +55,32 @@ class ClusterChange : public std::enable_shared_from_this<ClusterChange> {
   const ConfigValues& values() const { return values_; }
 
  private:
+  void refuse_what_is_not_live() {
+    const std::vector<std::string> older = context_.control.access().members_without_live_access();
+    for (ConfigChange& change : changes_) {
+      const bool is_older = std::ranges::count(older, change.node) > 0;
+      if (change.result == ConfigResult::changed || (change.result == ConfigResult::later && !is_older))
+        continue;
+      if (is_older) {
+        change.message = fmt::format("the node runs an earlier version, and cannot apply {} now: {}",
+                                     change.key, change.message);
+      } else if (change.result != ConfigResult::refused) {
+        change.message = fmt::format("{} cannot be applied now: {}", change.key, change.message);
+      }
+      change.result = ConfigResult::refused;
+    }
+    if (!any_refused(changes_)) return;
+    // The other members have only tried it.
+    std::erase_if(changes_,
+                  [](const ConfigChange& change) { return change.result != ConfigResult::refused; });
+  }
+
   void finish() {
+    if (options_.live) refuse_what_is_not_live();
+    std::erase_if(changes_, [this](const ConfigChange& change) {
+      return values_.size() > 1 && change.key == acl_copy_setting && change.result != ConfigResult::refused;
+    });
+    if (options_.dry_run) return done_(changes_);
     if (!any_refused(changes_)) {
       for (const auto& [key, value] : values_)
         context_.control.shared_settings().put(key, value, author_, now_);
@@ -61,12 +91,13 @@ class ClusterChange : public std::enable_shared_from_this<ClusterChange> {
     for (const ConfigChange& change : changes_) {
       if (change.result == ConfigResult::changed && change.node != context_.name) peers.insert(change.node);
     }
-    if (peers.empty() || any_refused(changes_)) return done_(changes_);
+    if ((peers.empty() && !options_.live) || any_refused(changes_)) return done_(changes_);
     context_.when_known(now_, [self = shared_from_this(), peers] { self->wait_until_applied(peers); });
   }
 
   /// A node acknowledges a row before its workers have the new settings. They answer a query only after that.
   void wait_until_applied(const std::set<std::string>& peers) {
+    if (peers.empty()) return done_(changes_);
     waiting_ = peers.size();
     for (const std::string& node : peers) {
       context_.ask_peer(node, {{"broker", "stats"}, {.json = true}}, now_,
@@ -78,6 +109,7 @@ class ClusterChange : public std::enable_shared_from_this<ClusterChange> {
 
   Context& context_;
   const ConfigValues values_;
+  const ClusterOptions options_;
   const node::SettingAuthor author_;
   const Now now_;
   const Done done_;
@@ -97,8 +129,40 @@ std::vector<ConfigChange> answer_of(const std::string& node, const ConfigValues&
   return *std::move(changes);
 }
 
-void change_cluster(Context& context, const ConfigValues& values, Now now, const ClusterChange::Done& done) {
-  const auto change = std::make_shared<ClusterChange>(context, values, now, done);
+/// An ACL file travels with its content, unless a member would not know the key.
+void add_acl_copy(Context& context, ConfigValues& values) {
+  const auto is_copy = [](const auto& value) { return value.first == acl_copy_setting; };
+  const auto file = std::ranges::find(values, "acl_file", &ConfigValues::value_type::first);
+  if (file == values.end()) return;
+  if (!context.control.access().members_without_live_access().empty()) {
+    std::erase_if(values, is_copy);
+  } else if (std::ranges::none_of(values, is_copy)) {
+    if (auto copy = context.configuration->acl_copy_for(file->second))
+      values.emplace_back(acl_copy_setting, *std::move(copy));
+  }
+}
+
+/// Returns the keys that it has added. Without them, the new groups would wait for a restart.
+std::set<std::string> enable_new_groups(Context& context, ConfigValues& values) {
+  std::set<std::string> switches;
+  for (const auto& [key, value] : values) {
+    if (!value.empty() && is_switchable_group(setting_group(key)))
+      switches.insert(setting_group(key) + ".enable");
+  }
+  if (switches.empty() || !context.control.access().members_without_live_access().empty()) return {};
+  for (const auto& [key, value] : values) switches.erase(key);
+  for (const ConfigEntry& entry : context.configuration->entries()) {
+    if (!context.configuration->value_of(entry.key).empty())
+      switches.erase(setting_group(entry.key) + ".enable");
+  }
+  for (const std::string& key : switches) values.emplace_back(key, "true");
+  return switches;
+}
+
+void change_on_members(Context& context, ConfigValues values, ClusterOptions options, Now now,
+                       const ConfigChanged& done) {
+  add_acl_copy(context, values);
+  const auto change = std::make_shared<ClusterChange>(context, values, options, now, done);
   const node::ClusterStatus status = context.control.status();
   RemoteCommand command{{"conf", "try"}, {.json = true}};
   for (const auto& [key, value] : values) command.words.push_back(fmt::format("{}={}", key, value));
@@ -118,6 +182,67 @@ void change_cluster(Context& context, const ConfigValues& values, Now now, const
 }
 
 }  // namespace
+
+void change_cluster_config(Context& context, ConfigValues values, ClusterOptions options, Now now,
+                           const ConfigChanged& done) {
+  const std::set<std::string> added = enable_new_groups(context, values);
+  change_on_members(
+      context, std::move(values), options, now, [added, done](std::vector<ConfigChange> changes) {
+        if (!any_refused(changes))
+          std::erase_if(changes, [&](const ConfigChange& change) { return added.contains(change.key); });
+        done(changes);
+      });
+}
+
+std::string setting_group(std::string_view key) {
+  // How many levels after the prefix belong to the name; the first match applies.
+  constexpr std::pair<std::string_view, int> families[] = {{"listener.", 2},
+                                                           {"auth.user.", 1},
+                                                           {"auth.client.", 1},
+                                                           {"auth.mnesia.", 1},
+                                                           {"auth.", 1},
+                                                           {"exhook.server.", 1},
+                                                           {"bridge.mqtt.", 1},
+                                                           {"resource.", 1},
+                                                           {"action.", 1},
+                                                           {"rule.", 1},
+                                                           {"queue.", 1},
+                                                           {"module.subscription.", 1},
+                                                           {"dashboard.listener.", 1},
+                                                           {"management.listener.", 1}};
+  if (key == acl_copy_setting) return "acl_file";
+  for (const auto& [prefix, levels] : families) {
+    if (!key.starts_with(prefix)) continue;
+    std::size_t end = prefix.size() - 1;
+    for (int i = 0; i < levels && end != std::string_view::npos; ++i) end = key.find('.', end + 1);
+    return std::string(key.substr(0, end));
+  }
+  return std::string(key);
+}
+
+std::vector<ConfigValues> by_setting_group(const ConfigValues& values) {
+  std::map<std::string, ConfigValues> named;
+  for (const auto& value : values) named[setting_group(value.first)].push_back(value);
+  std::vector<ConfigValues> all;
+  for (auto& [name, group] : named) all.push_back(std::move(group));
+  // Actions and rules refer to resources.
+  std::stable_partition(all.begin(), all.end(), [](const ConfigValues& group) {
+    return group.front().first.starts_with("resource.");
+  });
+  return all;
+}
+
+std::string describe_refusals(const std::vector<ConfigChange>& changes) {
+  std::map<std::string, std::string> by_message;
+  for (const ConfigChange& change : changes) {
+    if (change.result != ConfigResult::refused || change.message.ends_with(refused_with_others)) continue;
+    by_message.try_emplace(change.message,
+                           fmt::format("{} on {}: {}", change.key, change.node, change.message));
+  }
+  std::string text;
+  for (const auto& [message, line] : by_message) text += (text.empty() ? "" : "; ") + line;
+  return text;
+}
 
 std::string_view to_string(ConfigResult result) {
   switch (result) {
@@ -142,7 +267,7 @@ bool any_refused(const std::vector<ConfigChange>& changes) {
 
 void change_config(Context& context, const ConfigValues& values, bool cluster, Now now,
                    const std::function<void(const std::vector<ConfigChange>&)>& done) {
-  if (cluster) return change_cluster(context, values, now, done);
+  if (cluster) return change_on_members(context, values, {}, now, done);
   done(context.configuration->change(values));
 }
 

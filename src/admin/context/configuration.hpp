@@ -51,6 +51,10 @@ struct ConfigChange {
   std::string message{};
 };
 
+/// The message for a key that is not at fault itself.
+inline constexpr std::string_view refused_with_others =
+    "not applied because another key in the request was rejected";
+
 /// Values by key; an empty one takes the key back to what the other sources say.
 using ConfigValues = std::vector<std::pair<std::string, std::string>>;
 
@@ -60,8 +64,16 @@ class Configuration {
   virtual ~Configuration() = default;
   /// In the order of the schema.
   virtual std::vector<ConfigEntry> entries() const = 0;
-  /// Whether a key whose value entries() hides has this one.
-  virtual bool has_secret(const std::string& /*key*/, std::string_view /*value*/) const { return false; }
+  /// The value that is set, also if entries() hides it.
+  virtual std::string value_of(const std::string& /*key*/) const { return {}; }
+  /// Whether the key would still be set on this node without its cluster-wide value.
+  virtual bool has_own_value(const std::string& /*key*/) const { return false; }
+  /// The text of acl_file.
+  virtual Result<std::string> acl_text() const { return std::string(); }
+  /// The value of cluster.acl_copy that belongs to this value of acl_file. Nothing: it stays as it is.
+  virtual std::optional<std::string> acl_copy_for(const std::string& /*acl_file*/) const {
+    return std::nullopt;
+  }
   /// Whether files or variables of EMQX 5 are among the sources.
   virtual bool has_emqx5() const { return false; }
   /// For this node; kept for its next start.
@@ -77,6 +89,21 @@ class Configuration {
 /// On this node, or on all: every running node is asked first whether it can, and if one cannot no node does.
 void change_config(Context& context, const ConfigValues& values, bool cluster, Now now,
                    const std::function<void(const std::vector<ConfigChange>&)>& done);
+
+struct ClusterOptions {
+  bool live = false;  ///< it is refused unless it takes effect on every member without a restart
+  bool dry_run = false;
+};
+using ConfigChanged = std::function<void(const std::vector<ConfigChange>&)>;
+void change_cluster_config(Context& context, ConfigValues values, ClusterOptions options, Now now,
+                           const ConfigChanged& done);
+
+/// The key of the listener, backend or the like that `key` is part of; otherwise `key` itself. A group
+/// applies as a whole or not at all.
+std::string setting_group(std::string_view key);
+std::vector<ConfigValues> by_setting_group(const ConfigValues& values);
+/// The distinct reasons, each with its node.
+std::string describe_refusals(const std::vector<ConfigChange>& changes);
 bool any_refused(const std::vector<ConfigChange>& changes);
 
 Json entry_json(const ConfigEntry& entry);

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/context/access_control.hpp"
 #include "admin/context/answer.hpp"
 #include "admin/context/audit.hpp"
 #include "admin/context/configuration.hpp"
@@ -34,6 +35,7 @@ struct Defaults {
   std::string anonymous_access{};
   bool remote_management = false;                      ///< a management listener is not on a loopback address
   std::vector<std::string> zone_names = {"external"};  ///< by number
+  bool hides_v4_from_exporter = false;
 };
 
 /// Matches responses of node::Control to their requests by OperationId, which only this class assigns. The
@@ -117,6 +119,7 @@ class Context {
     if (host.stopping()) return "stopping";
     if (control.stats().store_refusing) return "disk writes are failing";
     if (std::string why = control.hindrance(); !why.empty()) return why;
+    if (std::string why = access == nullptr ? "" : access->hindrance(); !why.empty()) return why;
     return has_closed() ? "all MQTT listeners were stopped by an operator" : std::string();
   }
   /// The largest value that each counter has had, this one included.
@@ -131,6 +134,7 @@ class Context {
 
   /// nullptr if not set.
   Configuration* configuration = nullptr;
+  AccessControl* access = nullptr;
   /// nullptr: this node keeps no exported files.
   BackupFiles* backups = nullptr;
   /// Tells a node that is no member to join this one, within the time limit. It may be empty.

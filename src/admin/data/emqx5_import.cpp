@@ -222,8 +222,9 @@ class Emqx5Import : public std::enable_shared_from_this<Emqx5Import> {
     if (!settings_.obstacles.empty()) return refuse({settings_.obstacles.begin(), settings_.obstacles.end()});
     report_.notes.insert(report_.notes.end(), settings_.unapplied.begin(), settings_.unapplied.end());
     if (settings_.changes.empty()) return write_rows();
-    change_config(context_, settings_.changes, /*cluster=*/true, now_,
-                  [self = shared_from_this()](const auto& changes) { self->settings_changed(changes); });
+    change_cluster_config(
+        context_, settings_.changes, {}, now_,
+        [self = shared_from_this()](const auto& changes) { self->settings_changed(changes); });
   }
 
   void settings_changed(const std::vector<ConfigChange>& changes) {

@@ -8,6 +8,7 @@
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "admin/context/bulk.hpp"
@@ -17,6 +18,7 @@
 #include "admin/data/import_row.hpp"
 #include "admin/data/mosquitto_import.hpp"
 #include "admin/data/tar_archive.hpp"
+#include "admin/operations/setting_groups.hpp"
 #include "base/text.hpp"
 
 namespace meshmq::admin {
@@ -56,11 +58,11 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
   void apply_settings(Now now, const std::function<void()>& then) {
     if (settings_.empty() || context_.configuration == nullptr) return then();
     const Audit::Acting acting(context_.audit, author_);
-    change_config(context_, settings_, /*cluster=*/true, now,
-                  [self = shared_from_this(), now, then](const std::vector<ConfigChange>& changes) {
-                    self->changes_ = changes;
-                    self->context_.when_known(now, then);
-                  });
+    apply_usable_groups(context_, settings_, now,
+                        [self = shared_from_this(), now, then](const std::vector<ConfigChange>& changes) {
+                          self->changes_ = changes;
+                          self->context_.when_known(now, then);
+                        });
   }
 
   void next_piece() {
@@ -118,11 +120,16 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
   }
 
   void answer(ImportReport report) const {
-    if (!changes_.empty() && !any_refused(changes_)) report.imported["settings"] = settings_.size();
+    std::set<std::string> applied;
     for (const ConfigChange& change : changes_) {
-      if (change.result == ConfigResult::refused)
+      if (change.result != ConfigResult::refused) applied.insert(change.key);
+      if (change.result == ConfigResult::refused) {
         report.notes.push_back(fmt::format("settings, {}: skipped, {}", change.key, change.message));
+      } else if (change.message.find("warning: ") != std::string::npos) {
+        report.remarks.push_back(fmt::format("{}: {}: {}", change.node, change.key, change.message));
+      }
     }
+    if (!applied.empty()) report.imported["settings"] = applied.size();
     done_(report);
   }
 

@@ -7,6 +7,7 @@
 #include <memory>
 #include <set>
 
+#include "admin/context/bulk.hpp"
 #include "admin/context/formats.hpp"
 #include "base/short_string.hpp"
 #include "node/access/access_admin.hpp"
@@ -101,6 +102,24 @@ Result<void> add_acl_lists(Context& context, std::span<const node::AclListEntry>
 
 bool remove_acl_list(Context& context, const node::Subject& subject, Now now) {
   return context.control.access().tables().remove_acl_list(subject, now);
+}
+
+void remove_all_acls(Context& context, std::function<void()> done) {
+  using enum node::SubjectKind;
+  node::AccessTables& tables = context.control.access().tables();
+  std::vector<node::Jobs::Step> steps;
+  for (const node::SubjectKind kind : {everybody, username, client_id}) {
+    steps.push_back(
+        writing_each(tables.scan_acl_lists(kind), [&tables](const node::AclListEntry& list, Now now) {
+          tables.remove_acl_list(list.first, now);
+          return list.first.name.size();
+        }));
+  }
+  steps.push_back(writing_each(tables.scan_rules_by_key(), [&tables](const node::AclEntry& rule, Now now) {
+    tables.remove_acl_rule(rule.first.subject, rule.first.topic, now);
+    return rule.first.topic.size();
+  }));
+  run_writes(context, "deleting ACL rules", in_sequence(std::move(steps)), std::move(done));
 }
 
 void clear_access_cache(Context& context, const broker::Forgetting& what, const std::string& only, Now now,

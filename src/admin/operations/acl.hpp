@@ -48,6 +48,9 @@ Result<void> add_acl_lists(Context& context, std::span<const node::AclListEntry>
 /// False: there is no such list.
 bool remove_acl_list(Context& context, const node::Subject& subject, Now now);
 
+/// Removes all single rules and lists, in slices.
+void remove_all_acls(Context& context, std::function<void()> done);
+
 /// Clears cached results on the running node `only`, or on all if it is empty. Fails if one does not respond.
 void clear_access_cache(Context& context, const broker::Forgetting& what, const std::string& only, Now now,
                         const std::function<void(const Result<void>&)>& done);

@@ -25,6 +25,24 @@ constexpr Fatal backend_away{ReasonCode::server_busy,
 constexpr Fatal other_mountpoint{ReasonCode::administrative_action, "the backend changed its mountpoint",
                                  CloseReason::kicked};
 
+/// The rules that came with the login keep their place.
+void replace_layers(std::vector<AclLayer>& layers, std::vector<AclLayer> newer) {
+  const auto given = std::ranges::find(layers, AclLayer::Kind::given, &AclLayer::kind);
+  if (given != layers.end())
+    newer.insert(newer.begin() + std::min(given - layers.begin(), std::ssize(newer)), *given);
+  layers = std::move(newer);
+}
+
+/// For a client that got its backend data after it had connected.
+void note_will(CachedAuthorization& cached_auth, const Session& session, const Config& config) {
+  const mqtt::Message& will = *session.will->message;
+  std::string_view name = will.topic();
+  if (config.delayed) name = topic::final_topic(name);
+  if (session.view) name.remove_prefix(session.view->hidden(name));
+  cached_auth.will_topic = name;
+  cached_auth.will_flags = {will.qos(), will.retain()};
+}
+
 }  // namespace
 
 AdmissionToken Authorizing::token_for(const Channel& channel) {
@@ -93,6 +111,11 @@ bool Authorizing::is_too_old(TimePoint fresh_until, Now now) const {
 
 bool Authorizing::awaits_acl(Channel& channel, AclAction action, Now now) {
   CachedAuthorization& cached_auth = *authorization_of(channel);
+  if (cached_auth.outdated) {
+    ask_for_rights(channel);
+    world_.sender.pause(channel, PauseReason::access);
+    return true;
+  }
   const Rights& rights = cached_auth.rights;
   const bool subscribes = action == AclAction::subscribe;
   const bool refreshes = subscribes && now.mono >= rights.fresh_for_subscribe_until;
@@ -195,7 +218,9 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
 }
 
 void Authorizing::ask_for_rights(Channel& channel) {
-  const CachedAuthorization& cached_auth = *authorization_of(channel);
+  CachedAuthorization& cached_auth = *authorization_of(channel);
+  if (channel.session->will && cached_auth.will_topic.empty())
+    note_will(cached_auth, *channel.session, world_.config);
   std::vector<TopicUse> topics;
   if (channel.session->will)
     topics.push_back({.topic = cached_auth.will_topic,
@@ -244,6 +269,26 @@ void Authorizing::forget(const Forgetting& what, Now now) {
   tick(now);
 }
 
+void Authorizing::sources_changed(bool for_all, Now now) {
+  const auto outdate = [this, for_all](Channel& channel, Now at) {
+    const bool is_accepted =
+        channel.state == ChannelState::connected || (channel.auth && channel.auth->admission);
+    if (!is_accepted || !channel.zone->enable_acl) return;
+    if (for_all && authorization_of(channel) == nullptr) {
+      if (!channel.auth) channel.auth = std::make_unique<Authentication>();
+      channel.auth->cached_auth = std::make_unique<CachedAuthorization>(
+          CachedAuthorization{.rights = {.layers = {AclLayer()}},
+                              .zone = static_cast<std::uint16_t>(world_.zones.index_of(*channel.zone))});
+    }
+    CachedAuthorization* cached_auth = authorization_of(channel);
+    if (cached_auth == nullptr || cached_auth->rights.superuser) return;
+    cached_auth->outdated = true;
+    cached_auth->rights.fresh_until = std::min(cached_auth->rights.fresh_until, at.mono);
+    enqueue(channel, at.mono);
+  };
+  world_.jobs.run("changing ACL sources", channel_pass(world_.channels, outdate), now);
+}
+
 // ---------------------------------------------------------------- responses
 
 void Authorizing::answered(AdmissionToken token, const Admission& admission, Now now) {
@@ -283,6 +328,7 @@ void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const 
     cached_auth.expired = false;
     timekeeping_.watch(channel, now);
   } else {
+    if (cached_auth.outdated) replace_layers(cached_auth.rights.layers, rights.layers);
     for (AclLayer& layer : cached_auth.rights.layers) {
       for (const AclLayer& newer : rights.layers) {
         if (newer.kind == layer.kind && newer.member == layer.member) layer = newer;
@@ -294,6 +340,8 @@ void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const 
     cached_auth.rights.uncached = rights.uncached;
   }
   cached_auth.forgotten.reset();
+  if (std::exchange(cached_auth.outdated, false))
+    cached_auth.heard = CachedAuthorization::LookupResult::nothing;
   cached_auth.failing = false;
   cached_auth.retry_at = now.mono + ask_again_after;
   cached_auth.forget_topics();
@@ -314,10 +362,12 @@ void Authorizing::take_refusal(Channel& channel, const Admission& admission, Now
     return closing_.close(channel, CloseReason::not_authorized, ReasonCode::not_authorized, now, {},
                           "no longer authorized: " + admission.why);
   }
-  if (is_too_old(cached_auth.rights.fresh_until, now)) return closing_.fail(channel, backend_away, now);
+  const bool packet_waits = (channel.paused & static_cast<std::uint16_t>(PauseReason::access)) != 0;
+  if ((cached_auth.outdated && packet_waits) || is_too_old(cached_auth.rights.fresh_until, now))
+    return closing_.fail(channel, backend_away, now);
   cached_auth.failing = true;
   cached_auth.retry_at = now.mono + ask_again_after;
-  if (cached_auth.forgotten) enqueue(channel, cached_auth.retry_at);
+  if (cached_auth.forgotten || cached_auth.outdated) enqueue(channel, cached_auth.retry_at);
 }
 
 }  // namespace meshmq::broker

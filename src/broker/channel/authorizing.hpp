@@ -34,6 +34,9 @@ class Authorizing {
   void answered(AdmissionToken token, const Admission& admission, Now now);
   /// Queries the backends again for the matching clients, and disconnects those that are no longer allowed.
   void forget(const Forgetting& what, Now now);
+  /// The ACL sources were replaced: each client's next packet waits for its new rights. `for_all`: also if
+  /// it has no backend data yet.
+  void sources_changed(bool for_all, Now now);
   void tick(Now now);
 
  private:

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/clients.hpp"
 #include "broker/testing/broker_harness.hpp"
 
 namespace meshmq::broker::testing {
@@ -74,6 +75,28 @@ TEST_F(Authorized, AWillThatNewRulesForbidIsDropped) {
     a.vanishes();
   }
   EXPECT_EQ(h.metrics().messages_publish, 1U);
+}
+
+TEST_F(Authorized, ANewSourceDecidesOnTheNextPacketTheWillAndTheSubscriptions) {
+  TestClient& a = h.connecting({.client_id = "a", .will = mqtt::Will{.topic = "t"}});
+  h.admits({});
+  h.router.admissions.clear();
+  a.subscribes("s").ignores();
+  AccessFindings found;
+  const auto revoke = [&] {
+    h.broker.clients().review_access({.removes = true}, h.now, [&](const auto& all) { found = all; });
+  };
+  h.broker.authorizing().sources_changed(true, h.now);
+  revoke();
+  EXPECT_TRUE(found.is_provisional && !found.any());
+  EXPECT_EQ(a.publishes("t", "x", 1).receives(), lines("paused"));
+  answer(allowing({"other"}));
+  EXPECT_EQ(a.receives(), lines("resumed", "PUBACK id=2 reason=87"));
+  revoke();
+  EXPECT_EQ(found.subscriptions, 1U);
+  EXPECT_EQ(h.broker.clients().stats().subscriptions, 0U);
+  a.vanishes();
+  EXPECT_EQ(h.metrics().messages_publish, 0U);
 }
 
 TEST_F(Authorized, AClientThatStaysAfterItsTokenMayDoNothing) {

@@ -45,6 +45,7 @@ struct CachedAuthorization {
   bool failing = false;                         ///< the last query for rules failed
   bool bypass_cache = false;                    ///< for the next query: see AdmissionRequest::uncached
   bool expired = false;
+  bool outdated = false;  ///< the ACL sources have changed, so `rights` must not decide on a packet
 
   Topics& topics(AclAction action) { return action == AclAction::publish ? published : subscribed; }
   KnownTopic* find(AclAction action, TopicKey<std::string_view> key) {

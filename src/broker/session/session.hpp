@@ -98,6 +98,11 @@ struct Session {
   /// A crash, a shutdown or a move ended the last connection, so the client is expected back.
   bool interrupted : 1 = false;
   bool listed : 1 = false;  ///< it is a client's, and in the registry
+  // --- of the last connection to this worker, for AccessReview
+  bool anonymous : 1 = false;
+  bool password_changed : 1 = false;
+  bool has_plain_rights : 1 = false;  ///< they follow from its names and its address alone
+  bool needs_reauthorization : 1 = false;
   std::uint16_t keepalive_s = 0;
   std::uint32_t expiry_s = 0;  ///< expiry_never: no end
   std::uint32_t serial = 0;    ///< tells the sessions of a worker apart, and breaks ties of time

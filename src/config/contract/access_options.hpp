@@ -11,7 +11,10 @@
 namespace meshmq::config {
 
 struct Access {
-  std::string acl_file;                           ///< empty: the default rules
+  std::string acl_file;  ///< empty: the default rules
+  bool acl_file_enabled = true;
+  std::string acl_copy;  ///< cluster.acl_copy
+  bool enforces_revocation = false;
   std::string users_file;                         ///< auth.mnesia.bootstrap_file
   bool users_file_has_hashes = false;             ///< auth.mnesia.bootstrap_type
   std::string api_keys_file;                      ///< management.bootstrap_apps_file
@@ -22,6 +25,8 @@ struct Access {
   /// Keys of backends (backend_schema.cpp) that are set or have a default, by their whole names.
   std::map<std::string, Value, std::less<>> backends;
   std::set<std::string, std::less<>> named_backends;  ///< those of which a key is set
+  std::set<std::string, std::less<>> disabled_backends;
+  std::map<std::string, std::string> preconditions;  ///< by the name of the backend
 };
 
 }  // namespace meshmq::config

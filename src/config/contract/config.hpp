@@ -55,6 +55,7 @@ struct AccessLine {
 struct Listener {
   std::string kind;  ///< tcp, ssl, ws, wss, unix
   std::string name;  ///< the part of the key
+  bool enable = true;
   std::string host;
   std::uint16_t port = 0;  ///< 0: a free one
   int backlog = 0;
@@ -161,6 +162,7 @@ struct Management {
   std::size_t import_bytes_max = 0;
   std::string hosts;  ///< dashboard.hosts
   bool emqx_names = false;
+  bool hides_v4_from_exporter = false;
   bool metrics_need_login = false;
 };
 
@@ -216,7 +218,7 @@ struct Config {
   AuditLog audit;
   rule::Definitions rules;              ///< rule.*, resource.*, action.*, and what other keys stand for
   std::size_t trace_bytes_max = 0;      ///< trace.max_file_size
-  std::vector<Listener> listeners;      ///< by name
+  std::vector<Listener> listeners;      ///< the enabled ones, by name
   std::vector<std::string> zone_names;  ///< as node.broker has them: zone 0 first
 };
 

@@ -90,6 +90,11 @@ std::string translate_authenticator(Translator& t, const Place& place) {
   return {};
 }
 
+void translate_precondition(Translator& t, const Place& place, const std::string& backend) {
+  const std::string expression(trim(replace_all(t.text(place), "\n", " ")));
+  if (!expression.empty()) t.set(fmt::format("auth.{}.precondition", backend), expression, place);
+}
+
 /// `rules` holds the text of the file in an export. acl_file takes it if it begins with a rule.
 std::string inline_rules(std::string_view text) {
   while (true) {
@@ -150,7 +155,7 @@ void translate_sources(Translator& t, const Place& sources) {
   }
   if (!t.has("acl_file")) t.set("acl_file", "none", sources);
   if (!order.empty()) t.set("acl_order", fmt::format("{}", fmt::join(order, ", ")), sources);
-  pass_over_failures(t, order, sources);
+  if (t.flag(t.root["authorization.ignore_backend_failures"], true)) pass_over_failures(t, order, sources);
 }
 
 void translate_authorization(Translator& t, const Place& place) {
@@ -175,6 +180,7 @@ void translate_authorization(Translator& t, const Place& place) {
   if (t.flag(place["include_mountpoint"], false))
     t.refuse(place["include_mountpoint"], "the ACL sees topics without the mountpoint");
   t.ignore(place, "node_cache");
+  t.accept(place["ignore_backend_failures"]);
 }
 
 }  // namespace
@@ -199,7 +205,9 @@ bool translate_authenticators(Translator& t, const Place& chain, const std::stri
   std::vector<std::string> order;
   for (const Place& authenticator : authenticators) {
     std::string name = translate_authenticator(t, authenticator);
-    if (!name.empty()) order.push_back(std::move(name));
+    if (name.empty()) continue;
+    translate_precondition(t, authenticator["precondition"], name);
+    order.push_back(std::move(name));
   }
   pass_over_failures(t, order, chain);
   t.chains.orders[prefix] = {std::move(order), chain};

@@ -49,6 +49,10 @@ std::string translate_backend(Translator& t, const Place& place, const std::stri
 /// `password_hash_algorithm` in the form of auth.pgsql.password_hash.
 std::string hash_scheme(Translator& t, const Place& algorithm);
 
+// ---- later_versions.cpp
+
+bool is_harmless_later_key(const Place& place);
+
 // ---- tls.cpp
 
 /// The options of a server, below `prefix`. Returns false if they rely on the example certificate of EMQX.

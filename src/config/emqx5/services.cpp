@@ -108,6 +108,7 @@ void translate_monitoring(Translator& t) {
   t.copy_each(t.root["slow_subs"], "slow_subs.", "enable threshold expire_interval top_k_num stats_type");
   t.copy(t.root["prometheus.enable_basic_auth"], "prometheus.auth");
   t.imply("prometheus.emqx_names", "on");
+  t.imply("management.hide_v4_from_exporter", "on");
   t.ignore_rest(t.root["prometheus"]);
 }
 

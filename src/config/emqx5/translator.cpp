@@ -8,6 +8,7 @@
 
 #include "base/edit_distance.hpp"
 #include "base/text.hpp"
+#include "config/emqx5/sections.hpp"
 #include "config/schema/schema.hpp"
 #include "config/schema/secrecy.hpp"
 #include "config/source/emqx_settings.hpp"
@@ -266,7 +267,7 @@ void Translator::report_unread(const Place& place, bool is_harmless) {
     leave_to_v4(place);
   } else if (place.value->text.empty() && !is_whole_list) {
     return;
-  } else if (is_harmless) {
+  } else if (is_harmless || is_harmless_later_key(place)) {
     without_effect_.push_back(fmt::format("{} ({})", place.path, place.origin));
   } else {
     report_unknown(place);

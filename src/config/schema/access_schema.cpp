@@ -53,6 +53,10 @@ void user_lookup(Target& t, const Value& v) {
   using enum node::AccessSettings::Lookup;
   t.config.node.access.lookup = v.text == "username" ? username : v.text == "clientid" ? client_id : both;
 }
+void revocation_mode(Target& t, const Value& v) {
+  t.config.access.enforces_revocation = v.text == "enforce";
+}
+
 void bootstrap_type(Target& t, const Value& v) {
   t.config.access.users_file_has_hashes = v.text == "hash";
 }
@@ -153,7 +157,7 @@ constexpr Key access_table[] = {
      merge_option,
      {},
      "refuse ignore"},
-    {"migration.implied_tls_listeners", Type::flag, restart, "on",
+    {"migration.implied_tls_listeners", Type::flag, at_once, "on",
      "With an EMQX 5 configuration, a certificate in etc/certs opens ports 8883 and 8084 even if MeshMQ's "
      "keys name the listeners on 1883 and 8083, as in the image",
      merge_option},
@@ -161,6 +165,20 @@ constexpr Key access_table[] = {
      "ACL file, in EMQ X or mosquitto format; or the rules themselves, or `none`. If unset, the installed "
      "acl.conf applies, or else the built-in copy of it",
      access<&Access::acl_file>},
+    {"enable_acl_file", Type::flag, at_once, "on", "Evaluate the rules of acl_file",
+     access<&Access::acl_file_enabled>},
+    {"cluster.acl_copy", Type::text, at_once, "",
+     "Copy of the cluster-wide acl_file for nodes that lack the file; the nodes maintain it",
+     access<&Access::acl_copy>},
+    {"auth.revocation",
+     Type::word,
+     at_once,
+     "report",
+     "What happens to clients and subscriptions that a change no longer allows. report: they stay until "
+     "`auth revoke`; enforce: they are removed",
+     revocation_mode,
+     {},
+     "report enforce"},
     {"auth.user.*.username", Type::text, at_once, "",
      "Username of a static user, who authenticates with auth.user.*.password", user<&U::name>},
     secret_key({"auth.user.*.password", Type::text, at_once, "", "Password of this static user or client",
@@ -216,7 +234,7 @@ constexpr Key access_table[] = {
     {"management.bootstrap_apps_file", Type::text, restart, "",
      "File with API keys that are written at each start, one `id:secret` or `id:secret:role` per line",
      access<&Access::api_keys_file>},
-    {"client_attrs.*", Type::text, restart, "",
+    {"client_attrs.*", Type::text, new_clients, "",
      "Expression that computes this client attribute before authentication, such as `nth(1, tokens(clientid, "
      "'-'))`",
      client_attribute},
@@ -270,11 +288,11 @@ constexpr Key access_table[] = {
     {"auth_order", Type::text, at_once, "none",
      "Authentication backends to query first, such as `jwt, mnesia`; `-http` excludes a backend",
      chain_order<&B::auth_order>},
-    {"acl_order", Type::text, new_clients, "none",
+    {"acl_order", Type::text, at_once, "none",
      "ACL backends to query first; `-http` excludes a backend. acl_file is evaluated last, unless "
      "acl_order_strict is on",
      chain_order<&B::acl_order>},
-    {"acl_order_strict", Type::flag, new_clients, "off",
+    {"acl_order_strict", Type::flag, at_once, "off",
      "Evaluate rules that came with the login first, and acl_file where acl_order lists `file`",
      built_in<&Stored::strict_acl_order>},
     {"acl_check_superuser_will", Type::flag, new_clients, "on", "Apply the ACL to the will of a superuser",
@@ -317,9 +335,11 @@ constexpr Key access_table[] = {
      "Maximum number of auth.http.acl_req results cached per connection, for publish and for subscribe",
      worker_access<&B::acl_cache_max>,
      {0, UINT32_MAX}},
+    {"zone.*.inherits", Type::text, at_once, "", "Zone whose settings apply where this zone has none",
+     [](Target&, const Value&) { /* see merge() */ }},
     {"zone.*.auth_order", Type::text, at_once, "", "Overrides auth_order for this zone",
      chain_order<&B::auth_order>},
-    {"zone.*.acl_order", Type::text, new_clients, "", "Overrides acl_order for this zone",
+    {"zone.*.acl_order", Type::text, at_once, "", "Overrides acl_order for this zone",
      chain_order<&B::acl_order>},
     {"zone.*.allow_anonymous",
      Type::word,

@@ -29,7 +29,8 @@ std::vector<std::string> parse_chain_order(std::string_view text) {
 std::string chain_order_error(std::string_view key, std::string_view text) {
   const bool of_rules = key == "acl_order" || matches("zone.*.acl_order", key);
   if (!of_rules && key != "auth_order" && !matches("zone.*.auth_order", key)) return {};
-  std::vector<std::string> known = {"mnesia", of_rules ? "file" : "-mnesia"};
+  std::vector<std::string> known = {"mnesia", "-mnesia"};
+  if (of_rules) known.emplace_back("file");
   for (const Key& row : keys()) {
     if (!matches("auth.*.on_error", row.key)) continue;
     const std::string name(name_in("auth.*.on_error", row.key));

@@ -10,7 +10,7 @@ constexpr Range question_time = {1, 300'000};
 
 constexpr Key database_key(std::string_view key, Type type, std::string_view fallback, std::string_view help,
                            Range range = {}, std::string_view words = {}) {
-  return {key, type, restart, fallback, help, backend_setting, range, words};
+  return {key, type, at_once, fallback, help, backend_setting, range, words};
 }
 
 constexpr Key database_table[] = {

@@ -14,14 +14,14 @@ TEST(Effect, IsOfAKeyAndOfItsInstances) {
   EXPECT_EQ(effect_of("zone.*.max_inflight"), Effect::new_clients);
   EXPECT_EQ(effect_of("zone.internal.max_inflight"), Effect::new_clients);
   EXPECT_EQ(effect_of("listener.ssl.external.max_connections"), Effect::at_once);
-  EXPECT_EQ(effect_of("listener.ssl.external.certfile"), Effect::restart);
+  EXPECT_EQ(effect_of("listener.ssl.external.certfile"), Effect::new_clients);
   EXPECT_EQ(effect_of("log.level"), Effect::at_once);
   EXPECT_EQ(effect_of("log.file"), Effect::restart);
   EXPECT_EQ(effect_of("node.cookie"), Effect::file_only);
 }
 
 TEST(Effect, OfAListenerIsThatOfItsOwnKeyNotOfItsAddress) {
-  EXPECT_EQ(effect_of("listener.tcp.external"), Effect::restart);
+  EXPECT_EQ(effect_of("listener.tcp.external"), Effect::new_clients);
   EXPECT_EQ(effect_of("listener.tcp.external.max_conn_rate"), Effect::at_once);
 }
 

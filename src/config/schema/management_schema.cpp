@@ -182,6 +182,9 @@ constexpr Key management_table[] = {
     {"prometheus.emqx_names", Type::flag, at_once, "off",
      "Use EMQ X's metric names in /metrics, for existing Grafana dashboards",
      set_management<&Management::emqx_names>},
+    {"management.hide_v4_from_exporter", Type::flag, at_once, "off",
+     "Answer requests of EMQX's exporter for /api/v4 with 404, so that it reads the more complete /api/v5",
+     set_management<&Management::hides_v4_from_exporter>},
     {"prometheus.auth", Type::flag, at_once, "off", "Require API credentials for Prometheus metrics",
      set_management<&Management::metrics_need_login>},
 };

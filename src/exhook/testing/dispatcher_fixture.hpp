@@ -2,6 +2,7 @@
 // A dispatcher whose servers are played by the test.
 
 #include <gtest/gtest.h>
+#include <deque>
 
 #include "exhook/dispatcher.hpp"
 #include "protobuf/writer.hpp"
@@ -72,7 +73,7 @@ class DispatcherTest : public ::testing::Test {
   std::string respond(const Result<std::string_view>& response = "", std::size_t server = 0) {
     const RecordingChannel::Sent call = channels[server].sent.at(0);
     channels[server].sent.pop_front();
-    dispatcher.servers()[server].responded(call.id, response, now);
+    dispatcher.servers()[server]->responded(call.id, response, now);
     return call.path.substr(call.path.rfind('/') + 1);
   }
   void submit(Hook hook, const std::string& key = {}, std::string request = {}) {

@@ -1,5 +1,6 @@
 #include "node/access/access_admin.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -11,6 +12,7 @@ namespace meshmq::node {
 void AccessAdmin::set_file_acl(broker::AclRulesPtr rules, bool built_in) {
   policy_.file = std::move(rules);
   policy_.file_is_built_in = built_in;
+  ++revision_;
   policy_changed_ = true;
 }
 
@@ -28,6 +30,64 @@ void AccessAdmin::forget(const broker::Forgetting& what, Now now) {
   if (!chain_.has_backends()) return;
   tell_workers(ports_, config_.workers, AnswersForgotten{what});
   chain_.forget(what, now);
+  ++revision_;
+}
+
+void AccessAdmin::suspend(Now now) {
+  chain_.suspend(now);
+  ++revision_;
+  if (!std::exchange(policy_.ask, true)) tell_workers(ports_, config_.workers, AccessChanged{policy_});
+}
+
+void AccessAdmin::keep_backends(const std::vector<std::string>& names, Now now) {
+  for (const AuthMember& member : chain_.members()) {
+    if (std::ranges::count(names, member.name) == 0) alarms_.set("auth_backend_down/" + member.name, {}, now);
+  }
+  chain_.keep_only(names);
+}
+
+bool AccessAdmin::reorders_acl() const {
+  return config_.broker.in_any_zone([this](const broker::Config& zone) {
+    return !zone.acl_order.empty() &&
+           (lacks_built_in(zone.acl_order) ||
+            (config_.access.strict_acl_order && is_after_file(zone.acl_order, built_in_member)));
+  });
+}
+
+bool AccessAdmin::has_acl_backends() {
+  return reorders_acl() || std::ranges::any_of(chain_.members(), &AuthMember::authorizes);
+}
+
+void AccessAdmin::users_reconfigured(const std::vector<ConfiguredUser>& former) {
+  AccessRevoked whom{.reason = mqtt::ReasonCode::bad_user_name_or_password};
+  std::set<std::tuple<bool, std::string_view, std::string_view>> current;
+  for (const ConfiguredUser& user : config_.users)
+    current.emplace(user.by_client_id, user.name, user.password);
+  for (const ConfiguredUser& user : former) {
+    if (!current.contains({user.by_client_id, user.name, user.password}))
+      (user.by_client_id ? whom.client_ids : whom.usernames).insert(user.name);
+  }
+  if (!whom.client_ids.empty() || !whom.usernames.empty()) tell_workers(ports_, config_.workers, whom);
+}
+
+bool AccessAdmin::has_cluster_tables(Now now) const {
+  const std::vector<std::string> awaited = cluster_.contact().awaited(now);
+  return awaited.empty() ||
+         std::ranges::any_of(cluster_.membership().others(), [&](const std::string& member) {
+           return cluster_.running(member) && std::ranges::count(awaited, member) == 0;
+         });
+}
+
+std::vector<std::string> AccessAdmin::members_without_live_access() const {
+  constexpr std::uint64_t feature_live_access = cluster::wire::feature_free_space;
+  std::vector<std::string> older;
+  for (const std::string& member : cluster_.membership().others()) {
+    const auto& recorded = cluster_.membership().features();
+    const bool was_older = recorded.contains(member) && (recorded.at(member) & feature_live_access) == 0;
+    if (!cluster_.has_feature(member, feature_live_access) && (was_older || cluster_.running(member)))
+      older.push_back(member);
+  }
+  return older;
 }
 
 void AccessAdmin::tick(Now now) {
@@ -56,22 +116,29 @@ void AccessAdmin::handle(const ClientFlapping& m, Now now) {
       now);
 }
 
-void AccessAdmin::write_rows(Now now) {
-  tables_.restore_displaced_users(now);
-  send_acl();
+void AccessAdmin::send_revoked(Now now) {
   for (AccessRevoked& whom : tables_.take_revoked(now)) {
     for (const ConfiguredUser& user : config_.users) {
       if (whom.reason != mqtt::ReasonCode::banned)
         (user.by_client_id ? whom.client_ids : whom.usernames).erase(user.name);
     }
     tell_workers(ports_, config_.workers, whom);
+    if (whom.reason != mqtt::ReasonCode::bad_user_name_or_password) continue;
+    ++revision_;
+    const auto checks_old_hash = [&](const broker::AdmissionRequest& request) {
+      return whom.client_ids.contains(request.client_id) || whom.usernames.contains(request.username);
+    };
+    chain_.restart_if(checks_old_hash, now);
   }
-  const auto has_early_file = [](const broker::Config& zone) {
-    return is_after_file(zone.acl_order, built_in_member);
-  };
+}
+
+void AccessAdmin::write_rows(Now now) {
+  tables_.restore_displaced_users(now);
+  send_acl();
+  send_revoked(now);
   const bool ask = tables_.anybody() || !config_.users.empty() || chain_.has_backends() ||
-                   chain_.sets_attributes() || config_.access.require_password ||
-                   (config_.access.strict_acl_order && config_.broker.in_any_zone(has_early_file));
+                   chain_.sets_attributes() || config_.access.require_password || !chain_.is_open() ||
+                   reorders_acl();
   policy_changed_ = policy_changed_ || ask != policy_.ask;
   if (!std::exchange(policy_changed_, false)) return;
   policy_.ask = ask;
@@ -91,6 +158,7 @@ void AccessAdmin::warn_of_unknown_placeholders(const Subject& subject, const bro
 void AccessAdmin::send_acl() {
   AclChanged changed;
   for (const Subject& subject : tables_.take_changed_acl()) {
+    ++revision_;
     broker::AclRulesPtr rules = tables_.acl_of(subject);
     if (rules) warn_of_unknown_placeholders(subject, *rules);
     if (subject.kind == SubjectKind::everybody) {

@@ -26,6 +26,7 @@ class AccessAdmin final : public ControlPart {
   AccessAdmin(const Config& config, SharedTables& shared, SharedWriter& writer, ControlPorts& ports,
               Alarms& alarms, Logger log)
       : config_(config),
+        cluster_(writer.cluster()),
         ports_(ports),
         alarms_(alarms),
         log_(log),
@@ -42,6 +43,23 @@ class AccessAdmin final : public ControlPart {
   void add_backend(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
   /// Drops this node's cached backend results for these clients, and re-authenticates the connected ones.
   void forget(const broker::Forgetting& what, Now now);
+  /// See AuthChain::suspend(). Workers stop deciding alone before they get any later message.
+  void suspend(Now now);
+  /// See AuthChain::keep_only().
+  void keep_backends(const std::vector<std::string>& names, Now now);
+  /// Whether a client's rights can differ from the tables and the file in their default order.
+  bool has_acl_backends();
+  /// Notes the changed or removed passwords of auth.user.* and auth.client.*.
+  void users_reconfigured(const std::vector<ConfiguredUser>& former);
+  /// Rises with each change that may take rights away.
+  std::uint64_t revision() const { return revision_; }
+
+  cluster::ClusterId cluster_id() const { return cluster_.membership().id(); }
+  /// Whether the shared tables of some member have arrived, or none can.
+  bool has_cluster_tables(Now now) const;
+  /// The members that need a restart to change their backends, hook servers and listeners.
+  std::vector<std::string> members_without_live_access() const;
+
   AuthChain& chain() { return chain_; }
   AccessTables& tables() { return tables_; }
   const AccessTables& tables() const { return tables_; }
@@ -61,9 +79,12 @@ class AccessAdmin final : public ControlPart {
 
  private:
   void send_acl();
+  void send_revoked(Now now);
+  bool reorders_acl() const;
   void warn_of_unknown_placeholders(const Subject& subject, const broker::AclRules& rules) const;
 
   const Config& config_;
+  const cluster::Cluster& cluster_;
   ControlPorts& ports_;
   Alarms& alarms_;
   const Logger log_;
@@ -73,6 +94,7 @@ class AccessAdmin final : public ControlPart {
   AuthChain chain_;
   broker::AccessPolicy policy_;
   bool policy_changed_ = false;
+  std::uint64_t revision_ = 0;
 };
 
 }  // namespace meshmq::node

@@ -54,6 +54,10 @@ AccessTables::AccessTables(SharedTables& shared, SharedWriter& writer) : writer_
     if (value.empty() && !key.empty())
       lost_users_.insert({SubjectKind::username, std::string(key.substr(1))});
   };
+  scram_users_.on_replace = [this](std::string_view key, std::string_view before, std::string_view after) {
+    if (before != after && !key.empty())
+      changed_passwords_.insert({SubjectKind::username, std::string(key.substr(1))});
+  };
   // Each node drops expired bans by itself, without a tombstone.
   bans_.expires_at = [](std::string_view value) {
     const auto row = BanRow::decode(value);
@@ -98,6 +102,7 @@ void AccessTables::user_replaced(std::string_view key, std::string_view before, 
   const auto was = UserRow::decode(before);
   const UserRow is = UserRow::decode(after).value_or(UserRow{});
   if (!subject || !was) return;
+  if (was->hash != is.hash && !is.from_bootstrap) changed_passwords_.insert(*subject);
   if (was->superuser && !is.superuser) demoted_users_.insert(*subject);
   if (is.from_bootstrap && !was->from_bootstrap) displaced_users_.insert_or_assign(*subject, *was);
 }
@@ -161,8 +166,10 @@ std::vector<AccessRevoked> AccessTables::take_revoked(Now now) {
   for (const Subject& subject : std::exchange(demoted_users_, {})) {
     if (!user(subject).value_or(UserRow{}).superuser) add(unknown_peers, subject);
   }
+  AccessRevoked old_passwords{.reason = mqtt::ReasonCode::bad_user_name_or_password};
+  for (const Subject& subject : std::exchange(changed_passwords_, {})) add(old_passwords, subject);
   std::vector<AccessRevoked> result;
-  for (AccessRevoked* whom : {&banned, &unknown_peers}) {
+  for (AccessRevoked* whom : {&banned, &unknown_peers, &old_passwords}) {
     if (whom->client_ids.size() + whom->usernames.size() + whom->hosts.size() + whom->patterns.size() > 0)
       result.push_back(std::move(*whom));
   }

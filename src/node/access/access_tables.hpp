@@ -89,7 +89,8 @@ class AccessTables {
   bool anybody() const { return users_.size() + scram_users_.size() + bans_.size() != 0; }
   /// The subjects whose rules have changed since the last call.
   std::set<Subject> take_changed_acl() { return std::exchange(changed_acl_, {}); }
-  /// The subjects that lost access since the last call: new bans, deleted users and former superusers.
+  /// The subjects that lost access since the last call: new bans, deleted users, former superusers, and
+  /// changed passwords.
   std::vector<AccessRevoked> take_revoked(Now now);
 
  private:
@@ -115,6 +116,7 @@ class AccessTables {
   std::map<Subject, broker::AclWho> ban_patterns_;
   std::map<Subject, UserRow> displaced_users_;
   std::set<Subject> demoted_users_;
+  std::set<Subject> changed_passwords_;
   std::set<Subject> changed_acl_;
   std::set<Subject> new_bans_;
   std::set<Subject> lost_users_;

@@ -123,6 +123,11 @@ struct AuthAnswer {
 using InitialAttributes =
     std::function<topic::Attributes(const AuthQuestion&, std::string_view user_properties)>;
 
+/// Whether a backend authenticates this client (auth.*.precondition). Nothing: the expression has failed.
+using Precondition = std::function<std::optional<bool>(const AuthQuestion&)>;
+/// By the name of the backend.
+using Preconditions = std::map<std::string, Precondition, std::less<>>;
+
 /// Responds to authentication and ACL requests. Thread rule: the control thread, so no call may block.
 class AuthSource {
  public:

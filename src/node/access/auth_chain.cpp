@@ -16,11 +16,33 @@ void AuthChain::add(std::unique_ptr<AuthBackend> backend, OnError on_error) {
   MESHMQ_ASSERT(members_.size() < broker::file_acl_source, "the configuration limits the number of backends");
   backend->start();
   AuthMember member{.name = backend->traits().name,
-                    .number = static_cast<std::uint8_t>(members_.size()),
+
                     .on_error = on_error};
+  while (std::ranges::count(members_, member.number, &AuthMember::number) > 0) ++member.number;
   member.gate = std::make_unique<BackendGate>(context_, std::move(backend));
   if (member.is_asked(AuthQuestion::About::connect)) member.sources.push_back(member.gate.get());
   members_.push_back(std::move(member));
+}
+
+void AuthChain::suspend(Now now) {
+  if (std::exchange(context_.suspension, &suspension_) == nullptr)
+    restart_if([](const broker::AdmissionRequest&) { return true; }, now);
+}
+
+void AuthChain::resume(std::string refusal, Now now) {
+  context_.refusal = std::move(refusal);
+  if (std::exchange(context_.suspension, nullptr) != nullptr)
+    restart_if([](const broker::AdmissionRequest&) { return true; }, now);
+}
+
+void AuthChain::keep_only(const std::vector<std::string>& names) {
+  MESHMQ_ASSERT(context_.suspension != nullptr, "running walks point to the members");
+  // The built-in member stays in place: suspended walks point to it.
+  std::map<std::string, AuthMember> former;
+  for (; members_.size() > 1; members_.pop_back()) std::swap(former[members_.back().name], members_.back());
+  for (const std::string& name : names) {
+    if (auto member = former.extract(name)) members_.push_back(std::move(member.mapped()));
+  }
 }
 
 void AuthChain::set_offload(AuthOffload offload) {
@@ -112,11 +134,16 @@ void AuthChain::forget(const broker::Forgetting& what, Now now) {
   for (const AuthMember& member : members_) {
     if (member.gate) member.gate->forget(what);
   }
-  const auto is_meant = [&](const Client& client) {
-    const broker::AdmissionRequest& request = client.walk->plan().request;
-    return what.means(request.client_id, request.username);
-  };
-  for (Client& client : cancel_if(is_meant)) {
+  restart_if(
+      [&](const broker::AdmissionRequest& request) {
+        return what.means(request.client_id, request.username);
+      },
+      now);
+}
+
+void AuthChain::restart_if(const std::function<bool(const broker::AdmissionRequest&)>& selects, Now now) {
+  context_.now = now;
+  for (Client& client : cancel_if([&](const Client& one) { return selects(one.walk->plan().request); })) {
     client.walk = make_walk(client.walk->plan());
     go_on(std::move(client));
   }

@@ -33,6 +33,16 @@ class AuthChain {
   void add_built_in(AuthSource& source) { members_.front().sources.push_back(&source); }
   /// Starts `backend`. If the configured order does not list it, it is queried last.
   void add(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
+  /// Makes all requests wait, the running ones too. They start again with the chain that resume() finds.
+  void suspend(Now now);
+  /// With a `refusal`, all clients are refused with Server unavailable.
+  void resume(std::string refusal, Now now);
+  bool is_open() const { return context_.suspension == nullptr && context_.refusal.empty(); }
+  /// Keeps only these backends, in this default order. The chain must be suspended.
+  void keep_only(const std::vector<std::string>& names);
+  /// Starts the running requests of these clients again.
+  void restart_if(const std::function<bool(const broker::AdmissionRequest&)>& selects, Now now);
+  void set_preconditions(Preconditions conditions) { context_.preconditions = std::move(conditions); }
   void set_offload(AuthOffload offload);
   void set_initial_attributes(InitialAttributes compute) { context_.initial_attributes = std::move(compute); }
   bool sets_attributes() const { return context_.initial_attributes != nullptr; }
@@ -54,6 +64,9 @@ class AuthChain {
   void tick(Now now);
 
  private:
+  struct Suspension final : AuthSource {
+    std::optional<AuthAnswer> ask(AuthQuestionId, const AuthQuestion&) override { return std::nullopt; }
+  };
   struct Client {
     Asker asker;
     std::unique_ptr<AuthWalk> walk;
@@ -69,6 +82,7 @@ class AuthChain {
   std::vector<Client> cancel_if(const std::function<bool(const Client&)>& is_over);
   void for_each_gate(const std::function<void(BackendGate&)>& visit);
 
+  Suspension suspension_;
   GateContext context_;
   const Decided decided_;
   std::deque<AuthMember> members_;

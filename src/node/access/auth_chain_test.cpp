@@ -88,6 +88,34 @@ TEST_F(AuthChainTest, LateAnswersFindTheirClientsAndASecondOneSpeaksForNobody) {
   EXPECT_EQ(codes, (Codes{{2, ReasonCode::not_authorized}}));
 }
 
+TEST_F(AuthChainTest, LoginsDuringAReplacementAreDecidedByTheNewChain) {
+  const Backend& old = add({"old"});
+  add({"kept"}).at_once = AuthAnswer::allow();
+  ask("running");
+  const AuthQuestionId late = old.asked.at(0);
+  chain.suspend(now);
+  chain.keep_only({"kept"});
+  ask("meanwhile");
+  chain.backend_answered(late, AuthAnswer::allow(), now);
+  add({"new"}).at_once = AuthAnswer::deny(ReasonCode::banned, "no");
+  chain.keep_only({"new", "kept"});
+  EXPECT_TRUE(codes.empty());
+  chain.resume({}, now);
+  EXPECT_EQ(codes, (Codes{{1, ReasonCode::banned}, {2, ReasonCode::banned}}));
+  EXPECT_EQ(chain.members()[1].number, 1);
+  EXPECT_EQ(chain.members()[2].number, 2);
+}
+
+TEST_F(AuthChainTest, ASuspendedOrClosedChainAcceptsNobody) {
+  chain.suspend(now);
+  ask();
+  pass(10);
+  ask();
+  chain.resume("no policy", now);
+  EXPECT_EQ(codes, (Codes{{1, ReasonCode::server_unavailable}, {2, ReasonCode::server_unavailable}}));
+  EXPECT_EQ(last.why, "no policy");
+}
+
 TEST_F(AuthChainTest, AFailureRefusesUnlessItIsToBeIgnored) {
   add({"a"}, OnError::ignore).at_once = AuthAnswer::failed("ignored");
   add({"b"}).at_once = AuthAnswer::failed("no route");

@@ -37,10 +37,14 @@ struct AuthMember {
   Verdicts verdicts{};
 
   bool is_asked(AuthQuestion::About about) const { return gate && gate->serves(about); }
+  bool authorizes() const {
+    return is_asked(AuthQuestion::About::rules) || is_asked(AuthQuestion::About::topic);
+  }
 };
 
 /// Members that `order` names come first; `-name` leaves one out.
 std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::vector<std::string>& order);
+bool lacks_built_in(const std::vector<std::string>& order);
 /// Whether `order` names both acl_file and, after it, the member. Unlisted hook servers come last.
 bool is_after_file(const std::vector<std::string>& order, std::string_view member);
 

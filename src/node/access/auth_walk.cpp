@@ -58,10 +58,12 @@ std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::ve
   for (AuthMember& member : members) {
     if (place("-" + member.name) == order.end()) chosen.push_back(&member);
   }
-  std::sort(chosen.begin(), chosen.end(), [&](const AuthMember* a, const AuthMember* b) {
-    return std::pair(place(a->name), a->number) < std::pair(place(b->name), b->number);
-  });
+  std::ranges::stable_sort(chosen, {}, [&](const AuthMember* member) { return place(member->name); });
   return chosen;
+}
+
+bool lacks_built_in(const std::vector<std::string>& order) {
+  return std::ranges::count(order, "-mnesia") > 0;
 }
 
 bool is_after_file(const std::vector<std::string>& order, std::string_view member) {
@@ -82,7 +84,11 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
   if (purpose == AdmissionPurpose::connect && context.initial_attributes)
     question_.attributes = plan_.request.attributes =
         context.initial_attributes(question_, plan_.request.user_properties);
-  if (purpose == AdmissionPurpose::topics) {
+  if (!context.refusal.empty()) {
+    outcome_.admission = {.reason = ReasonCode::server_unavailable, .why = context.refusal};
+  } else if (context.suspension != nullptr) {
+    steps_.push_back({About::rules, &all.front(), context.suspension});
+  } else if (purpose == AdmissionPurpose::topics) {
     plan_topics(members(zone().acl_order));
   } else if (plan_.proven || purpose == AdmissionPurpose::rules) {
     outcome_.admission = plan_.proven.value_or(broker::Admission());
@@ -91,12 +97,26 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
     outcome_.admission = {.reason = ReasonCode::not_authorized,
                           .why = "no username, and allow_anonymous is false_quick_deny"};
   } else {
-    for (AuthMember* member : zone().bypass_auth ? std::vector<AuthMember*>() : members(zone().auth_order)) {
-      if (member->gate && !member->is_asked(About::connect)) continue;
-      for (AuthSource* one : member->sources) steps_.push_back({About::connect, member, one});
-    }
-    if (steps_.empty()) decide_unknown();
+    plan_login();
   }
+}
+
+void AuthWalk::plan_login() {
+  for (AuthMember* member : zone().bypass_auth ? std::vector<AuthMember*>() : members(zone().auth_order)) {
+    if (member->gate && !member->is_asked(About::connect)) continue;
+    if (const auto condition = context_.preconditions.find(member->name);
+        condition != context_.preconditions.end()) {
+      const std::optional<bool> applies = condition->second(question_);
+      // A client must not get past a backend by making its precondition fail.
+      if (!applies.has_value()) {
+        forbids_anonymous_ = member;
+        break;
+      }
+      if (!*applies) continue;
+    }
+    for (AuthSource* one : member->sources) steps_.push_back({About::connect, member, one});
+  }
+  if (steps_.empty()) decide_unknown();
 }
 
 std::vector<AuthMember*> AuthWalk::members(const std::vector<std::string>& order) const {
@@ -260,6 +280,8 @@ void AuthWalk::plan_acl() {
     if (!settings.strict_acl_order) add_given(*member);
     plan_layers(*member);
   }
+  // Workers take rights without any rules for the default order, which has the built-in database.
+  if (lacks_built_in(zone().acl_order)) rights_.layers.push_back({AclLayer::Kind::file});
   plan_topics(order);
 }
 
@@ -345,6 +367,8 @@ void AuthWalk::give_up() {
   outcome_.answer = AuthAnswer::failed("no response within auth.timeout");
   refuse(*step.member, outcome_.answer);
   if (!step.member->gate) outcome_.admission.why = "the password was not checked within auth.timeout";
+  if (context_.suspension != nullptr)
+    outcome_.admission.why = "the access policy was not loaded within auth.timeout";
 }
 
 AuthOutcome AuthWalk::finish() {

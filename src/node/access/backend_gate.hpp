@@ -26,6 +26,9 @@ struct GateContext {
   /// Deferred results. The chain takes them after the gate has returned.
   std::deque<std::pair<AuthQuestionId, AuthAnswer>> answers{};
   InitialAttributes initial_attributes{};
+  Preconditions preconditions{};
+  std::string refusal{};             ///< why no client is accepted; empty: the chain decides
+  AuthSource* suspension = nullptr;  ///< if set, all walks wait for it
 };
 
 struct GateStats {

@@ -36,6 +36,14 @@ inline constexpr Field access_client[] = {
     {"peerhost", "string", "Default: 127.0.0.1", true},
     {"zone", "string", "Default: `external`", true},
 };
+inline constexpr Field access_findings[] = {
+    {"node", "string", ""},
+    {"clients", "integer", ""},
+    {"subscriptions", "integer", ""},
+    {"unchecked", "integer", "Subscriptions on which only a backend or the next login can decide"},
+    {"examples", "[string]", "At most 20"},
+    {"error", "string", "Why the node has no result; empty if it has one"},
+};
 inline constexpr Field access_forget[] = {
     {"username", "string", "", true}, {"clientid", "string", "", true}, {"all", "boolean", "", true}};
 inline constexpr Field access_opinion[] = {

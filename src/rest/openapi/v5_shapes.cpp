@@ -63,7 +63,7 @@ constexpr Field v5_hook_fields[] = {
 };
 constexpr Field v5_hook_server_fields[] = {
     {"name", "string", ""},
-    {"enable", "boolean", "Disabled servers are not listed"},
+    {"enable", "boolean", ""},
     {"url", "string", ""},
     {"request_timeout", "string", ""},
     {"failed_action", "string", "`deny` or `ignore`"},

@@ -74,8 +74,7 @@ bool comes_from_elsewhere(const http::Request& request) {
 
 /// EMQX's exporter takes any broker that serves /api/v4 for EMQ X 4, and then reads no access figures.
 bool is_misled_by_v4(const admin::Context& context, const http::Request& request) {
-  return request.header("user-agent") == "EMQX-Exporter" && context.configuration != nullptr &&
-         context.configuration->has_emqx5();
+  return request.header("user-agent") == "EMQX-Exporter" && context.defaults.hides_v4_from_exporter;
 }
 
 std::string trimmed(std::string text) {

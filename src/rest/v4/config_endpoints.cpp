@@ -1,12 +1,12 @@
 // The configuration of this node, and changes of it here or everywhere.
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
 
 #include "admin/context/configuration.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/redaction.hpp"
+#include "rest/v4/config_values.hpp"
 
 namespace meshmq::rest {
 
@@ -52,29 +52,11 @@ void look_up_setting(ApiServer& api, const Call& call) {
   call.fail(Code::bad_parameter, "unknown key " + key + all->hint(key), 404);
 }
 
-/// Text as it is, everything else as JSON writes it: 64, true.
-admin::ConfigValues values_of(Body& body) {
-  admin::ConfigValues values;
-  const auto* changes = body.find("changes");
-  const auto* object = changes == nullptr ? nullptr : changes->if_object();
-  if (object == nullptr || object->empty()) {
-    body.fail(Code::bad_parameter, "changes must be a non-empty JSON object");
-    return values;
-  }
-  for (const auto& [key, value] : *object) {
-    const std::string text = value.is_null()     ? std::string()
-                             : value.is_string() ? std::string(value.get_string())
-                                                 : boost::json::serialize(value);
-    values.emplace_back(std::string(key), text);
-  }
-  return values;
-}
-
 void change(ApiServer& api, const Call& call) {
   if (configuration(api, call) == nullptr) return;
   Body body(call.body.get());
   const bool cluster = body.boolean("cluster", false);
-  const admin::ConfigValues values = values_of(body);
+  const admin::ConfigValues values = config_values_of(body);
   if (!body.good()) return call.fail(body.code(), body.problem());
   admin::change_config(
       api.context(), values, cluster, call.now,

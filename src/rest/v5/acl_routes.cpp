@@ -86,12 +86,25 @@ void erase_acl_list(ApiServer& api, const Call& call) {
   existed || owner.name.empty() ? call.ok() : refuse_unknown_list(call);
 }
 
+/// While the source is in use, a part of its rules could allow too much.
+void erase_all_acls(ApiServer& api, const Call& call) {
+  if (!node::lacks_built_in(api.context().control.access().config().broker.acl_order))
+    return bad_request(call, "disable the source built_in_database first");
+  admin::remove_all_acls(api.context(), [call] { call.ok(); });
+}
+
 constexpr Parameter user_acl_filters[] = {
     page_number, page_limit, {"like_username", "string", "Part of the username"}};
 constexpr Parameter client_acl_filters[] = {
     page_number, page_limit, {"like_clientid", "string", "Part of the client ID"}};
 
 constexpr Endpoint acl_route_rows[] = {
+    {.method = "DELETE",
+     .path = "/authorization/sources/built_in_database/rules",
+     .name = "v5_delete_all_acls",
+     .help = "Delete all stored ACL rules; the source must be disabled",
+     .run = erase_all_acls},
+
     {.method = "GET",
      .path = "/authorization/sources/built_in_database/rules/users",
      .name = "v5_list_user_acls",

@@ -31,6 +31,12 @@ inline void refuse_with(const Call& call, const Error& error) {
   bad_request(call, error.message);
 }
 
+/// The same, with status 501 for what EMQX can do and MeshMQ cannot.
+inline void refuse_change(const Call& call, const Error& error) {
+  error.code == Errc::unsupported ? call.refuse(501, "NOT_IMPLEMENTED", error.message)
+                                  : refuse_with(call, error);
+}
+
 /// Status 204, or the error.
 template <class Value, class Failure>
 void answer_result(const Call& call, const tl::expected<Value, Failure>& result) {

@@ -82,6 +82,7 @@ std::vector<EmqxSample> chain_samples(const ChainObjects& chains, const rule::Va
     const std::string prefix = fmt::format("emqx_{}_", chain_word(chain));
     const bool authenticates = chain == Chain::authentication;
     for (const rule::Value& object : chains.list(chain)) {
+      if (!object["enable"].boolean()) continue;
       const std::string id = chain_id(chain, object);
       const std::string label = fmt::format("{}=\"{}\"", authenticates ? "id" : "type", id);
       // EMQX has one ID for all backends of a kind, which means the first.

@@ -2,99 +2,239 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "admin/operations/setting_groups.hpp"
 #include "config/emqx5/sections.hpp"
+#include "config/schema/chain_order.hpp"
 #include "config/schema/numbered_backends.hpp"
 #include "config/schema/schema.hpp"
-#include "hocon/reader.hpp"
 #include "rest/server/redaction.hpp"
-#include "rule/sql/json.hpp"
 
 namespace meshmq::rest::v5 {
 
 namespace {
 
-/// A request cannot make the node read a file: only the configured ones appear to exist.
-config::emqx5::Host host_without_files(const ChainObjects& running) {
-  return {.read = [](const std::string&) -> Result<std::string> {
-            return fail(Errc::unsupported, "a request cannot name a file with a secret");
-          },
-          .exists =
-              [&running](const std::string& path) {
-                return path == running.value("acl_file") ||
-                       path == running.value("auth.mnesia.bootstrap_file");
-              }};
+rule::Value without_identity(rule::Value object) {
+  for (const char* name : {"id", "enable", "type", "mechanism", "backend"}) object.erase(name);
+  return object;
 }
 
-Result<std::map<std::string, std::string>> translated_keys(const ChainObjects& running,
-                                                           const rule::Value& part,
-                                                           std::set<std::string>* implied = nullptr) {
-  auto tree = hocon::read(hocon::File{"request", rule::to_json(part)});
-  if (!tree) return tl::unexpected<Error>(tree.error());
-  const config::emqx5::Deployment deployment{
-      .root = "/opt/emqx", .etc = "/opt/emqx/etc", .data = "/opt/emqx/data", .tree = *std::move(tree)};
-  const config::emqx5::Host host = host_without_files(running);
-  config::emqx5::Translator translator(deployment, host);
-  config::emqx5::translate_access(translator);
-  const config::emqx5::Translated translated = translator.finish();
-  for (const auto* problems : {&translated.errors, &translated.unsupported}) {
-    if (!problems->empty()) return fail(Errc::unsupported, fmt::to_string(fmt::join(*problems, "; ")));
-  }
-  std::map<std::string, std::string> keys;
-  for (const config::Setting& setting : translated.settings) keys[setting.key] = setting.value;
-  for (const config::Setting& setting : translated.defaults) {
-    if (implied != nullptr) implied->insert(setting.key);
-  }
-  // The translator takes the one element for the whole chain.
-  if (keys["acl_order"] != "file") keys.erase("acl_file");
-  keys.erase("acl_order");
-  return keys;
+rule::Value as_configuration(Chain chain, const rule::Value& object) {
+  const rule::Value objects = rule::Value::list({object});
+  if (chain == Chain::authentication) return rule::Value::object({{"authentication", objects}});
+  return rule::Value::object({{"authorization", rule::Value::object({{"sources", objects}})}});
 }
 
-/// A backend has one pool and one timeout for both chains: the larger of the two that they ask for.
-bool may_be_larger(const ChainObjects& running, std::string_view key) {
-  const bool is_limit = key.ends_with("timeout") || key.ends_with(".pool") || key.ends_with(".pool_size");
-  return is_limit && running.serves_both(config::name_in("auth.*.*", key));
-}
-
-/// An empty `wanted` stands for the default.
-bool is_in_effect(const admin::Configuration& configuration, const ChainObjects& running,
-                  const std::string& key, std::string wanted) {
-  const config::Key* row = config::find_key(key);
-  if (row == nullptr) return false;
-  if (wanted.empty()) wanted = row->fallback;
-  const std::string value = running.value(key);
-  if (wanted == value) return true;
-  if (value == redacted) return configuration.has_secret(key, wanted);
-  if (row->type == config::Type::text || row->type == config::Type::word ||
-      row->type == config::Type::address)
-    return false;
-  // `60s` is `1m`.
-  const auto has = config::parse_value(row->type, value, row->range, row->words);
-  const auto wants = config::parse_value(row->type, wanted, row->range, row->words);
-  if (!has || !wants) return false;
-  return has->number == wants->number || (has->number > wants->number && may_be_larger(running, key));
+bool is_external_backend(std::string_view name) {
+  return name != "mnesia" && name != "file";
 }
 
 }  // namespace
 
-Result<std::set<std::string>> changed_keys(const admin::Configuration& configuration,
-                                           const ChainObjects& running, const rule::Value& wanted,
-                                           const rule::Value& current, std::string_view backend) {
-  std::set<std::string> implied;
-  auto keys = translated_keys(running, wanted, &implied);
-  if (!keys) return tl::unexpected<Error>(keys.error());
-  // What the request leaves out would return to its default.
-  if (const auto before = translated_keys(running, current)) {
-    for (const auto& entry : *before) {
-      if (!implied.contains(entry.first)) keys->try_emplace(entry.first);
+ChainChanges::ChainChanges(admin::Context& context, const ChainObjects& running, Chain chain)
+    : running_(running), chain_(chain), keys_(context), order_(running.whole_order(chain)) {
+  for (const std::string& name : running.configured_order(chain)) {
+    if (name.starts_with('-')) excluded_.insert(name.substr(1));
+  }
+  former_order_ = order_text();
+}
+
+std::string ChainChanges::kind_of(const rule::Value& object) const {
+  const std::string id = chain_id(chain_, object);
+  const std::string type = id.substr(id.find(':') + 1);
+  if (type == "built_in_database") return "mnesia";
+  return type == (authenticates() ? "jwt" : "file") ? type : config::emqx5::backend_name(type);
+}
+
+Result<TranslatedKeys> ChainChanges::keys_of(rule::Value object, const std::string& backend) const {
+  object.erase("id");
+  object.erase("enable");
+  const rule::Value part = as_configuration(chain_, object);
+  const auto own = [&](const KeyValues& all) {
+    KeyValues keys;
+    for (const auto& [key, value] : all) {
+      if (key.starts_with("auth.") || key == "acl_list_max_rules")
+        keys[config::key_of_backend(key, backend)] = value;
     }
+    // Such a request must not weaken the hashes of new passwords.
+    keys.erase("auth.mnesia.password_hash");
+    return keys;
+  };
+  return translate_request(part, config::emqx5::translate_access, keys_.value("auth.mnesia.bootstrap_file"))
+      .map([&](const TranslatedKeys& all) {
+        return TranslatedKeys{own(all.stated), own(all.implied)};
+      });
+}
+
+Result<void> ChainChanges::set_file(const rule::Value& wanted, const rule::Value& current) {
+  if (!wanted["rules"].is_text() && !wanted["path"].is_text())
+    return fail(Errc::invalid_argument, "rules is missing");
+  const bool has_new_rules = wanted["rules"].is_text() && wanted["rules"] != current["rules"];
+  if (!has_new_rules && (wanted["path"].is_missing() || wanted["path"] == current["path"])) return {};
+  const std::string_view member = has_new_rules ? "rules" : "path";
+  const rule::Value source = rule::Value::object({{"type", "file"}, {member, wanted[member]}});
+  auto keys = translate_request(as_configuration(chain_, source), config::emqx5::translate_access,
+                                "/opt/emqx/etc/acl.conf");
+  if (!keys) return tl::unexpected(keys.error());
+  const std::string& translated = keys->stated["acl_file"];
+  if (!has_new_rules || translated == "none" || translated == keys_.value("acl_file")) {
+    keys_.set("acl_file", translated);
+    return {};
   }
-  std::set<std::string> changed;
-  for (const auto& [first, value] : *keys) {
-    const std::string key = config::key_of_backend(first, backend);
-    if (!is_in_effect(configuration, running, key, value)) changed.insert(key);
+  // Unlike the translation, this keeps the comments.
+  return admin::acl_file_replacement(wanted["rules"].text()).map([this](const admin::ConfigValues& values) {
+    keys_.set("acl_file", values.front().second);
+  });
+}
+
+Result<std::string> ChainChanges::write_new(const rule::Value& wanted, const std::string& former) {
+  std::string kind = kind_of(wanted);
+  if (kind == "file") return set_file(wanted, {}).map([&] { return kind; });
+  const std::vector<std::string> names = config::backends_of_kind(kind);
+  const auto name = std::ranges::find_if(names, [&](const std::string& one) {
+    return one == "mnesia" || keys_.below("auth." + one + ".").empty();
+  });
+  if (name == names.end())
+    return fail(Errc::limit_exceeded, fmt::format("all {} backends auth.{}* are in use", names.size(), kind));
+  const auto keys = keys_of(wanted, *name);
+  if (!keys) return tl::unexpected(keys.error());
+  for (const auto& [key, value] : keys->stated) {
+    if (value == redacted && former.empty())
+      return fail(Errc::invalid_argument, key + ": the secret is hidden");
+    keys_.set(key, value == redacted
+                       ? keys_.value(config::key_of_backend(config::without_backend_number(key), former))
+                       : value);
   }
-  return changed;
+  for (const auto& [key, value] : keys->implied) keys_.imply(key, value);
+  // A zone with a chain of its own would otherwise query it last.
+  for (const auto& [key, order] : keys_.below("zone.")) {
+    if (authenticates() && is_external_backend(*name) && key.ends_with(".auth_order") &&
+        !key.starts_with("zone.external.") &&
+        std::ranges::count(config::parse_chain_order(order), "-" + *name) == 0)
+      keys_.set(key, order + ", -" + *name);
+  }
+  return *name;
+}
+
+Result<void> ChainChanges::create(const rule::Value& wanted) {
+  if (wanted["mechanism"].text() == "scram")
+    return fail(Errc::unsupported, "SCRAM needs no authenticator: use `meshmq_ctl sasl scram`");
+  if (running_.value("zone.external." +
+                     std::string(authenticates() ? "bypass_auth_plugins" : "enable_acl")) ==
+      (authenticates() ? "true" : "off"))
+    return fail(Errc::invalid_argument,
+                "the default zone skips this chain: see zone.external.bypass_auth_plugins and enable_acl");
+  const auto name = write_new(wanted, {});
+  if (!name) return tl::unexpected(name.error());
+  // As in EMQX.
+  (void)move_to(order_, *name, authenticates() ? "rear" : "front");
+  return enable_of(wanted).map([&](bool enabled) { set_enabled(*name, enabled); });
+}
+
+/// A backend has one pool and one timeout for both chains: the larger of the two that they ask for.
+bool ChainChanges::differs(const std::string& backend, const std::string& key,
+                           const std::string& wanted) const {
+  if (keys_.is_in_effect(key, wanted)) return false;
+  const bool is_limit = key.ends_with("timeout") || key.ends_with(".pool") || key.ends_with(".pool_size");
+  const config::Key* row = config::find_key(key);
+  if (row == nullptr || !is_limit || !running_.serves_both(backend)) return true;
+  const auto has = config::parse_value(row->type, running_.value(key), row->range, row->words);
+  const auto wants = config::parse_value(row->type, wanted, row->range, row->words);
+  return !has || !wants || has->number <= wants->number;
+}
+
+bool ChainChanges::is_shared(const std::string& backend) const {
+  return running_.serves_both(backend) || running_.serves_other_zone(Chain::authentication, backend) ||
+         running_.serves_other_zone(Chain::authorization, backend);
+}
+
+Result<std::string> ChainChanges::rewrite(const std::string& backend, const rule::Value& current,
+                                          const rule::Value& wanted, bool may_differ) {
+  if (backend == "file") return set_file(wanted, current).map([&] { return backend; });
+  auto keys = keys_of(wanted, backend);
+  if (!keys) return tl::unexpected(keys.error());
+  // What the request leaves out returns to its default.
+  for (const auto& [key, value] : keys_of(current, backend).value_or(TranslatedKeys()).stated) {
+    if (!keys->implied.contains(key)) keys->stated.try_emplace(key);
+  }
+  if (std::ranges::none_of(keys->stated,
+                           [&](const auto& one) { return differs(backend, one.first, one.second); }))
+    return backend;
+  if (!may_differ && is_external_backend(backend))
+    return fail(Errc::already_exists, chain_id(chain_, current) + " exists with other settings; use PUT");
+  // A script adds it after its other authenticators, not knowing that it is there already.
+  if (!may_differ && authenticates() && keys_.value("auth.mnesia.require_password").empty())
+    (void)move_to(order_, backend, "rear");
+  const bool fits = std::ranges::all_of(
+      keys->stated, [&](const auto& one) { return keys_.can_set(one.first, one.second); });
+  if (!is_external_backend(backend) || (fits && !is_shared(backend))) {
+    for (const auto& [key, value] : keys->stated) keys_.set(key, value);
+    return backend;
+  }
+  // Its other users, or the file that defines it, keep it as it is.
+  auto successor = write_new(wanted, backend);
+  if (!successor) return successor;
+  (void)move_to(order_, *successor, "before:" + backend);
+  erase(backend);
+  return successor;
+}
+
+Result<void> ChainChanges::replace(const std::string& backend, const rule::Value& current,
+                                   const rule::Value& wanted, bool may_differ) {
+  // MeshMQ's own keys can say more than the object, and would not survive a translation.
+  const rule::Value settings = without_identity(wanted);
+  const bool only_switches = settings.size() == 0 || settings == without_identity(current);
+  const auto name = only_switches
+                        ? Result<std::string>(backend)
+                        : rewrite(backend, current, wanted, may_differ || !current["enable"].boolean());
+  if (!name) return tl::unexpected(name.error());
+  return enable_of(wanted).map([&](bool enabled) { set_enabled(*name, enabled); });
+}
+
+void ChainChanges::set_enabled(const std::string& backend, bool enabled) {
+  if (backend == "file") return keys_.set("enable_acl_file", enabled ? "" : "off");
+  excluded_.erase(backend);
+  if (!enabled) excluded_.insert(backend);
+  if (!authenticates()) return;
+  // This tells a disabled built-in authenticator from a deleted one.
+  if (!enabled && backend == "mnesia") keys_.set("auth.mnesia.require_password", "on");
+  const std::string anonymous = keys_.of_default_zone("allow_anonymous");
+  if (enabled && keys_.value(anonymous) != "false_quick_deny") keys_.set(anonymous, "false");
+}
+
+void ChainChanges::erase(const std::string& backend) {
+  if (backend == "file") return keys_.set("acl_file", "none");
+  if (backend == "mnesia" && authenticates() && !running_.serves_other_zone(chain_, backend))
+    keys_.set("auth.mnesia.require_password", "");
+  if (backend == "mnesia" || is_shared(backend)) {
+    excluded_.insert(backend);
+    return;
+  }
+  keys_.erase_group("auth." + backend);
+}
+
+void ChainChanges::reorder(const std::vector<std::string>& backends) {
+  auto next = backends.begin();
+  for (std::string& name : order_) {
+    if (std::ranges::count(backends, name) > 0) name = *next++;
+  }
+}
+
+std::string ChainChanges::order_text() const {
+  std::set<std::string> excluded = excluded_;
+  std::vector<std::string> words;
+  for (const std::string& name : order_) words.push_back(excluded.erase(name) > 0 ? "-" + name : name);
+  for (const std::string& name : excluded) words.push_back("-" + name);
+  return fmt::to_string(fmt::join(words, ", "));
+}
+
+const KeyChanges& ChainChanges::finish() {
+  if (order_text() == former_order_) return keys_;
+  keys_.set(keys_.of_default_zone(authenticates() ? "auth_order" : "acl_order"), order_text());
+  if (!authenticates() && order_.back() != "file") keys_.set("acl_order_strict", "on");
+  return keys_;
 }
 
 }  // namespace meshmq::rest::v5

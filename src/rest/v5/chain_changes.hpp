@@ -1,18 +1,51 @@
 #pragma once
-// Which keys a request for an authenticator or a source would change.
+// The keys that a request for an authenticator or an ACL source changes.
 
 #include <set>
 #include <string>
-#include "base/result.hpp"
+#include <vector>
+
 #include "rest/v5/chain_objects.hpp"
+#include "rest/v5/key_changes.hpp"
 
 namespace meshmq::rest::v5 {
 
-/// `wanted` replaces `current`. Both are parts of an EMQX 5 configuration, and go through the translator of
-/// its files. Fails with what that cannot translate. The order of a chain is not compared.
-/// `backend` is the one that `current` describes.
-Result<std::set<std::string>> changed_keys(const admin::Configuration& configuration,
-                                           const ChainObjects& running, const rule::Value& wanted,
-                                           const rule::Value& current, std::string_view backend);
+/// For one request. `backend` is a name from ChainObjects::backends().
+class ChainChanges {
+ public:
+  ChainChanges(admin::Context& context, const ChainObjects& running, Chain chain);
+
+  Result<void> create(const rule::Value& wanted);
+  /// `current` describes `backend`. Unless `may_differ`, an external backend with other settings is
+  /// Errc::already_exists.
+  Result<void> replace(const std::string& backend, const rule::Value& current, const rule::Value& wanted,
+                       bool may_differ);
+  void erase(const std::string& backend);
+  /// `backends` are all of the chain.
+  void reorder(const std::vector<std::string>& backends);
+  const KeyChanges& finish();
+
+ private:
+  bool authenticates() const { return chain_ == Chain::authentication; }
+  std::string kind_of(const rule::Value& object) const;
+  /// The keys of the object as those of `backend`.
+  Result<TranslatedKeys> keys_of(rule::Value object, const std::string& backend) const;
+  Result<void> set_file(const rule::Value& wanted, const rule::Value& current);
+  /// Writes an unused backend, which takes hidden secrets from `former`, and returns its name.
+  Result<std::string> write_new(const rule::Value& wanted, const std::string& former);
+  Result<std::string> rewrite(const std::string& backend, const rule::Value& current,
+                              const rule::Value& wanted, bool may_differ);
+  bool differs(const std::string& backend, const std::string& key, const std::string& wanted) const;
+  bool is_shared(const std::string& backend) const;
+  void set_enabled(const std::string& backend, bool enabled);
+  std::string order_text() const;
+
+  const ChainObjects& running_;
+  const Chain chain_;
+  KeyChanges keys_;
+  std::vector<std::string> order_;
+  std::set<std::string> excluded_;
+  std::string former_order_;
+};
 
 }  // namespace meshmq::rest::v5

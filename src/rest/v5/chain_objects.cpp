@@ -6,6 +6,7 @@
 #include "config/emqx5/translator.hpp"
 #include "config/schema/numbered_backends.hpp"
 #include "node/access/access_admin.hpp"
+#include "node/access/inline_acl.hpp"
 #include "rest/server/redaction.hpp"
 #include "rule/sql/json.hpp"
 
@@ -84,27 +85,66 @@ std::string ChainObjects::backend_of(Chain chain, std::string_view id) const {
   return {};
 }
 
-std::vector<std::string> ChainObjects::backends(Chain chain) const {
-  using About = node::AuthQuestion::About;
+const std::vector<std::string>& ChainObjects::configured_order(Chain chain) const {
+  const broker::Config& zone = context_.control.access().config().broker;
+  return chain == Chain::authentication ? zone.auth_order : zone.acl_order;
+}
+
+std::vector<std::string> ChainObjects::whole_order(Chain chain) const {
+  node::AccessAdmin& access = context_.control.access();
+  std::vector<std::string> order = configured_order(chain);
+  for (std::string& name : order) name.erase(0, name.find_first_not_of('-'));
+  std::vector<std::string> names;
+  for (const node::AuthMember* member : in_order(access.chain().members(), order)) {
+    if (member->name != node::hook_member || std::ranges::count(order, member->name) > 0)
+      names.push_back(member->name);
+  }
+  const auto follows_file = [&](const std::string& name) {
+    return access.config().access.strict_acl_order && node::is_after_file(order, name);
+  };
+  if (chain == Chain::authorization) names.insert(std::ranges::find_if(names, follows_file), "file");
+  return names;
+}
+
+bool ChainObjects::is_enabled(Chain chain, const std::string& backend) const {
+  if (backend == "file") return typed_value(entries_.at("enable_acl_file")).boolean();
+  return std::ranges::count(configured_order(chain), "-" + backend) == 0;
+}
+
+bool ChainObjects::serves_other_zone(Chain chain, const std::string& backend) const {
+  return context_.control.access().config().broker.in_any_zone([&](const broker::Config& zone) {
+    const auto& order = chain == Chain::authentication ? zone.auth_order : zone.acl_order;
+    return order != configured_order(chain) && std::ranges::count(order, backend) > 0;
+  });
+}
+
+bool ChainObjects::takes_part(Chain chain, const std::string& backend) const {
   node::AccessAdmin& access = context_.control.access();
   const broker::Config& zone = access.config().broker;
   const bool authenticates = chain == Chain::authentication;
+  if (backend == node::hook_member || (authenticates ? zone.bypass_auth : !zone.enable_acl)) return false;
+  if (backend == "file") return value("acl_file") != "none";
+  if (!is_enabled(chain, backend) && serves_other_zone(chain, backend)) return false;
+  const node::AuthMember& member =
+      *std::ranges::find(access.chain().members(), backend, &node::AuthMember::name);
+  if (!authenticates) return !member.gate || member.authorizes();
+  if (member.gate) return !member.sources.empty();
+  // A script that found the built-in authenticator would conclude that clients need a password.
+  return is_enabled(chain, backend) ? !zone.allow_anonymous : access.config().access.require_password;
+}
+
+std::vector<std::string> ChainObjects::backends(Chain chain) const {
+  std::vector<std::string> all = whole_order(chain);
+  std::erase_if(all, [&](const std::string& name) { return !takes_part(chain, name); });
   std::vector<std::string> names;
-  if (authenticates ? zone.bypass_auth : !zone.enable_acl) return names;
-  for (const node::AuthMember* member :
-       in_order(access.chain().members(), authenticates ? zone.auth_order : zone.acl_order)) {
-    if (member->name == node::hook_member) continue;  // see /exhooks
-    // A script that found the built-in authenticator would conclude that clients need a password.
-    const bool checks_logins = member->gate ? !member->sources.empty() : !zone.allow_anonymous;
-    const bool checks_topics =
-        !member->gate || member->is_asked(About::rules) || member->is_asked(About::topic);
-    if (authenticates ? checks_logins : checks_topics) names.push_back(member->name);
+  for (const std::string& name : all) {
+    // Backends of one kind share an ID, which must mean the one that is in use.
+    const auto replaces_it = [&](const std::string& other) {
+      return config::kind_of_backend(other) == config::kind_of_backend(name) &&
+             (is_enabled(chain, other) || other > name);
+    };
+    if (is_enabled(chain, name) || std::ranges::none_of(all, replaces_it)) names.push_back(name);
   }
-  if (authenticates || value("acl_file") == "none") return names;
-  const auto follows_file = [&](const std::string& name) {
-    return access.config().access.strict_acl_order && node::is_after_file(zone.acl_order, name);
-  };
-  names.insert(std::ranges::find_if(names, follows_file), "file");
   return names;
 }
 
@@ -178,16 +218,20 @@ void ChainObjects::add_database(rule::Value& object, Chain chain, const std::str
 
 rule::Value ChainObjects::object_of(Chain chain, const std::string& backend) const {
   const std::string kind(config::kind_of_backend(backend));
-  rule::Value object = rule::Value::object({{"enable", true}});
+  rule::Value object = rule::Value::object({{"enable", is_enabled(chain, backend)}});
   if (chain == Chain::authentication) {
     object.set("mechanism", kind == "jwt" ? "jwt" : "password_based");
     if (kind != "jwt") object.set("backend", emqx_backend_name(kind));
     object.set("id", chain_id(chain, object));
+    copy(object, fmt::format("auth.{}.", backend), "precondition");
   } else {
     object.set("type", emqx_backend_name(kind));
   }
   if (backend == "file") {
-    copy(object, "", value("acl_file").starts_with('{') ? "rules>acl_file" : "path>acl_file");
+    if (!value("acl_file").starts_with(node::inline_acl_prefix))
+      copy(object, "", value("acl_file").starts_with('{') ? "rules>acl_file" : "path>acl_file");
+    if (const auto text = context_.configuration->acl_text().value_or(""); !text.empty())
+      object.set("rules", text);
   } else if (kind == "http") {
     add_http(object, chain, backend);
   } else if (kind == "jwt") {

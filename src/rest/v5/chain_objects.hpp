@@ -17,7 +17,7 @@ class ChainObjects {
   /// The context must have a configuration.
   ChainObjects(admin::Context& context, bool for_viewer);
 
-  /// In the order in which they are queried.
+  /// In the order in which they are queried; also the disabled ones.
   std::vector<rule::Value> list(Chain chain) const;
   /// Our name for the object with this ID; empty if there is none.
   std::string backend_of(Chain chain, std::string_view id) const;
@@ -28,8 +28,18 @@ class ChainObjects {
   /// Whether the backend, such as `http`, is in both chains.
   bool serves_both(std::string_view backend) const;
 
- private:
+  /// Whether the order of another zone names it.
+  bool serves_other_zone(Chain chain, const std::string& backend) const;
+  /// Our names for the objects of list().
   std::vector<std::string> backends(Chain chain) const;
+  /// The same with the backends that have no part in this chain.
+  std::vector<std::string> whole_order(Chain chain) const;
+  /// The default zone's auth_order or acl_order.
+  const std::vector<std::string>& configured_order(Chain chain) const;
+
+ private:
+  bool is_enabled(Chain chain, const std::string& backend) const;
+  bool takes_part(Chain chain, const std::string& backend) const;
   rule::Value object_of(Chain chain, const std::string& backend) const;
   /// `names` are members of the object and keys after `prefix`, separated by blanks. `theirs>ours` renames.
   void copy(rule::Value& object, const std::string& prefix, std::string_view names) const;

@@ -1,5 +1,4 @@
-// /api/v5/authentication, /authorization/sources and /authorization/settings. They are configuration, so a
-// request to change them succeeds only if it asks for what is in effect.
+// /api/v5/authentication, /authorization/sources and /authorization/settings.
 
 #include <fmt/ranges.h>
 #include "rest/v4/rule_calls.hpp"
@@ -17,7 +16,7 @@ class ChainCall {
  public:
   ChainCall(ApiServer& api, const Call& call)
       : api_(api),
-        configuration_(*api.context().configuration),
+
         running_(api.context(), !call.all_rights),
         call_(call),
         chain_(call.endpoint->path.starts_with("/authentication") ? Chain::authentication
@@ -33,7 +32,10 @@ class ChainCall {
   }
 
   void erase() const {
-    if (find_or_refuse()) refuse_change({call_.get("id") == "file" ? "acl_file" : order_key()});
+    if (!find_or_refuse()) return;
+    ChainChanges changes(api_.context(), running_, chain_);
+    changes.erase(running_.backend_of(chain_, call_.get("id")));
+    apply(changes);
   }
 
   void update() const {
@@ -48,12 +50,35 @@ class ChainCall {
     if (!call_.get("id").empty() && call_.get("id") != id)
       return bad_request(call_, fmt::format("the body describes {}, not {}", id, call_.get("id")));
     const auto current = find(id);
-    auto changed = changed_keys(configuration_, running_, as_configuration(*request),
-                                current ? as_configuration(*current) : rule::Value::object(),
-                                running_.backend_of(chain_, id));
-    const rule::Value& enable = (*request)["enable"];
-    if (changed && (!current || !enable.boolean(enable.text() != "false"))) changed->insert(order_key());
-    if (is_unchanged(changed)) call_.endpoint->data.empty() ? call_.ok() : call_.ok(admin::as_json(*current));
+    ChainChanges changes(api_.context(), running_, chain_);
+    const auto planned = current ? changes.replace(running_.backend_of(chain_, id), *current, *request,
+                                                   call_.endpoint->method == "PUT")
+                                 : changes.create(*request);
+    planned ? apply(changes, id) : refuse_change(call_, planned.error());
+  }
+
+  void move() const {
+    if (!find_or_refuse()) return;
+    std::string position =
+        authenticates() ? std::string(call_.get("position")) : Body(call_.body.get()).text("position");
+    if (const std::size_t colon = position.find(':'); colon != std::string::npos)
+      position = position.substr(0, colon + 1) + running_.backend_of(chain_, position.substr(colon + 1));
+    std::vector<std::string> backends = running_.backends(chain_);
+    const auto moved = move_to(backends, running_.backend_of(chain_, call_.get("id")), position);
+    moved ? set_order(backends) : refuse_with(call_, moved.error());
+  }
+
+  void reorder() const {
+    const rule::Value request = rule::parse_json(call_.body_text).value_or(rule::Value());
+    std::vector<std::string> backends;
+    for (const rule::Value& item : request.items())
+      backends.push_back(running_.backend_of(chain_, item[authenticates() ? "id" : "type"].text()));
+    // The built-in database is there even if a script has never added it.
+    std::vector<std::string> all = running_.backends(chain_);
+    if (std::ranges::count(backends, "mnesia") == 0) std::erase(all, "mnesia");
+    if (!request.is_list() || !std::is_permutation(all.begin(), all.end(), backends.begin(), backends.end()))
+      return bad_request(call_, "the body must list each member of the chain once");
+    set_order(backends);
   }
 
   void show_settings() const { call_.ok(admin::as_json(running_.settings())); }
@@ -73,13 +98,18 @@ class ChainCall {
 
  private:
   bool authenticates() const { return chain_ == Chain::authentication; }
-  const char* order_key() const { return authenticates() ? "auth_order" : "acl_order"; }
 
-  rule::Value as_configuration(rule::Value object) const {
-    object.erase("id");
-    const rule::Value objects = rule::Value::list({object});
-    if (authenticates()) return rule::Value::object({{"authentication", objects}});
-    return rule::Value::object({{"authorization", rule::Value::object({{"sources", objects}})}});
+  void set_order(const std::vector<std::string>& backends) const {
+    ChainChanges changes(api_.context(), running_, chain_);
+    changes.reorder(backends);
+    apply(changes);
+  }
+
+  void apply(ChainChanges& changes, const std::string& id = {}) const {
+    changes.finish().apply(call_, [&api = api_, call = call_, id] {
+      if (call.endpoint->data.empty()) return call.ok();
+      call.ok(admin::as_json(ChainCall(api, call).find(id).value_or(rule::Value::object())));
+    });
   }
 
   std::optional<rule::Value> find(std::string_view id) const {
@@ -92,33 +122,11 @@ class ChainCall {
   std::optional<rule::Value> find_or_refuse() const {
     const std::string_view id = call_.get("id");
     auto found = find(id);
-    if (id == "order") {
-      refuse_change({order_key()});
-    } else if (!found) {
-      call_.refuse(404, "NOT_FOUND", fmt::format("{} is not configured", id));
-    }
+    if (!found) call_.refuse(404, "NOT_FOUND", fmt::format("{} is not configured", id));
     return found;
   }
 
-  /// False: the call has been refused.
-  bool is_unchanged(const Result<std::set<std::string>>& changed) const {
-    if (!changed) {
-      call_.refuse(501, "NOT_IMPLEMENTED", changed.error().message);
-    } else if (!changed->empty()) {
-      refuse_change(*changed);
-    }
-    return changed && changed->empty();
-  }
-
-  void refuse_change(const std::set<std::string>& keys) const {
-    call_.refuse(501, "NOT_IMPLEMENTED",
-                 fmt::format("This route cannot change access settings, and nothing was changed. Edit `{}` "
-                             "in emqx.conf, or set these keys: {}",
-                             authenticates() ? "authentication" : "authorization", fmt::join(keys, ", ")));
-  }
-
   ApiServer& api_;
-  const admin::Configuration& configuration_;
   const ChainObjects running_;
   const Call& call_;
   const Chain chain_;
@@ -141,7 +149,7 @@ constexpr Endpoint chain_route_rows[] = {
     {.method = "POST",
      .path = "/authentication",
      .name = "v5_add_authenticator",
-     .help = "Status 501 unless this authenticator is already in effect",
+     .help = "Add an authenticator on all nodes, and disable anonymous access",
      .run = run_chain_call<&ChainCall::store>,
      .data = "object",
      .body = "object"},
@@ -154,14 +162,25 @@ constexpr Endpoint chain_route_rows[] = {
     {.method = "PUT",
      .path = "/authentication/:id",
      .name = "v5_update_authenticator",
-     .help = "Status 501 unless it changes nothing",
+     .help = "Change, enable or disable an authenticator on all nodes",
      .run = run_chain_call<&ChainCall::update>,
      .body = "object"},
     {.method = "DELETE",
      .path = "/authentication/:id",
      .name = "v5_delete_authenticator",
-     .help = "Status 501 if the authenticator exists, otherwise 404",
+     .help = "Delete an authenticator; anonymous access stays disabled",
      .run = run_chain_call<&ChainCall::erase>},
+    {.method = "PUT",
+     .path = "/authentication/:id/position/:position",
+     .name = "v5_move_authenticator",
+     .help = "Move an authenticator to `front`, `rear`, `before:ID` or `after:ID`",
+     .run = run_chain_call<&ChainCall::move>},
+    {.method = "PUT",
+     .path = "/authentication/order",
+     .name = "v5_order_authenticators",
+     .help = "Set the order of the authenticators, each given by its `id`",
+     .run = run_chain_call<&ChainCall::reorder>,
+     .body = "[object]"},
     {.method = "GET",
      .path = "/authorization/sources",
      .name = "v5_list_acl_sources",
@@ -171,7 +190,7 @@ constexpr Endpoint chain_route_rows[] = {
     {.method = "POST",
      .path = "/authorization/sources",
      .name = "v5_add_acl_source",
-     .help = "Status 501 unless this source is already in effect",
+     .help = "Add an ACL source on all nodes, ahead of the others",
      .run = run_chain_call<&ChainCall::store>,
      .body = "object"},
     {.method = "GET",
@@ -183,14 +202,26 @@ constexpr Endpoint chain_route_rows[] = {
     {.method = "PUT",
      .path = "/authorization/sources/:id",
      .name = "v5_update_acl_source",
-     .help = "Status 501 unless it changes nothing",
+     .help = "Change, enable or disable an ACL source on all nodes",
      .run = run_chain_call<&ChainCall::update>,
      .body = "object"},
     {.method = "DELETE",
      .path = "/authorization/sources/:id",
      .name = "v5_delete_acl_source",
-     .help = "Status 501 if the source exists, otherwise 404",
+     .help = "Delete an ACL source",
      .run = run_chain_call<&ChainCall::erase>},
+    {.method = "POST",
+     .path = "/authorization/sources/:id/move",
+     .name = "v5_move_acl_source",
+     .help = "Move an ACL source to a `position`",
+     .run = run_chain_call<&ChainCall::move>,
+     .body = "object"},
+    {.method = "PUT",
+     .path = "/authorization/sources/order",
+     .name = "v5_order_acl_sources",
+     .help = "Set the order of the ACL sources, each given by its `type`",
+     .run = run_chain_call<&ChainCall::reorder>,
+     .body = "[object]"},
     {.method = "GET",
      .path = "/authorization/settings",
      .name = "v5_show_acl_settings",

@@ -41,7 +41,7 @@ constexpr std::pair<std::string_view, std::string_view> v5_alternatives[] = {
     {"/cluster", "/api/v4/cluster"},
     {"/configs", "/api/v4/configs"},
     {"/data", "/api/v4/data/file"},
-    {"/exhooks", "/api/v4/configs for the keys exhook.*, and a restart"},
+    {"/exhooks", "/api/v4/configs for the keys exhook.*"},
     {"/listeners", "/api/v4/listeners"},
     {"/monitor", "/api/v5/monitor_current"},
     {"/mqtt/delayed", "/api/v4/delayed"},
@@ -69,7 +69,8 @@ std::vector<Endpoint> v5_rows() {
         v5::counter_routes,   v5::listener_routes,   v5::message_routes, v5::session_routes,
         v5::account_routes,   v5::watch_routes,      v5::cluster_routes, v5::file_routes,
         v5::rebalance_routes, v5::config_routes,     v5::backend_routes, v5::rule_routes,
-        v5::bridge_routes,    v5::exhook_routes,     v5::queue_routes,   v5::meshmq_routes}) {
+        v5::bridge_routes,    v5::exhook_routes,     v5::queue_routes,   v5::policy_routes,
+        v5::meshmq_routes}) {
     for (const Endpoint& endpoint : table()) rows.push_back(endpoint);
   }
   for (Endpoint& endpoint : rows) endpoint.v5 = true;

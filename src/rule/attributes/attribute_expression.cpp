@@ -104,4 +104,10 @@ Result<std::string> AttributeExpression::evaluate(const Value& variables,
   return AttributeEvaluation(variables, environment).text_of(*root_);
 }
 
+Result<AttributeExpression> AttributeExpression::parse_precondition(std::string_view text) {
+  auto root = parse_attribute_term(text, /*is_precondition=*/true);
+  if (!root) return tl::unexpected(root.error());
+  return AttributeExpression(std::make_shared<const AttributeTerm>(*std::move(root)));
+}
+
 }  // namespace meshmq::rule

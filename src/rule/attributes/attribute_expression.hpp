@@ -18,6 +18,8 @@ class AttributeExpression {
  public:
   /// Fails for unknown variables and functions too, so that no attribute is silently left unset.
   static Result<AttributeExpression> parse(std::string_view text);
+  /// The same for a precondition, which has `listener` and `client_attrs.NAME`, but no user properties.
+  static Result<AttributeExpression> parse_precondition(std::string_view text);
 
   /// `variables` is an object. Errc::not_found: the expression needs one that the client lacks.
   Result<std::string> evaluate(const Value& variables, const Environment& environment) const;

@@ -36,6 +36,12 @@ Value nth_or_empty(const Call& c) {
   return index < c.args[1].size() ? c.args[1].items()[index].view() : Value::borrow("");
 }
 
+/// Three parts, of which the first encodes a JSON object.
+Value looks_like_jwt(const Call& call) {
+  const std::string_view text = call.args[0].text();
+  return std::ranges::count(text, '.') == 2 && (text.starts_with("ey") || text.starts_with("ew"));
+}
+
 Value negated_condition(const Call& c) {
   if (c.args[0].is_bool()) return !c.args[0].boolean();
   return Value::borrow(c.choice(0, {"true", "false"}) == 0 ? "false" : "true");
@@ -87,6 +93,7 @@ constexpr Function attribute_functions[] = {
     {"rand_str", "i", random_text},
     {"str_comp", "xx", [](const Call& c) { return order_word(text_order(c)); }},
     {"num_comp", "nn", [](const Call& c) { return order_word(number_order(c)); }},
+    {"is_jwt", "x", looks_like_jwt},
     {"str_eq", "xx", [](const Call& c) { return Value(text_order(c) == 0); }},
     {"str_neq", "xx", [](const Call& c) { return Value(text_order(c) != 0); }},
     {"str_lt", "xx", [](const Call& c) { return Value(text_order(c) < 0); }},

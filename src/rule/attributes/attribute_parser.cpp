@@ -19,7 +19,8 @@ constexpr std::string_view client_variable_names[] = {
 
 class AttributeParser {
  public:
-  explicit AttributeParser(std::string_view text) : rest_(text) {}
+  AttributeParser(std::string_view text, bool is_precondition)
+      : is_precondition_(is_precondition), rest_(text) {}
 
   Result<AttributeTerm> parse() {
     auto root = term(0);
@@ -68,11 +69,14 @@ class AttributeParser {
     return list;
   }
 
-  static Result<AttributeTerm> variable(std::string_view name) {
-    if (name.starts_with("user_property.") || std::ranges::count(client_variable_names, name) > 0)
+  Result<AttributeTerm> variable(std::string_view name) const {
+    const std::string_view family = is_precondition_ ? "client_attrs." : "user_property.";
+    if (name.starts_with(family) || (is_precondition_ && name == "listener") ||
+        std::ranges::count(client_variable_names, name) > 0)
       return AttributeTerm{.kind = Kind::variable, .value = name};
-    return fail(Errc::invalid_argument, fmt::format("unknown variable {}; expected {} or user_property.NAME",
-                                                    name, fmt::join(client_variable_names, ", ")));
+    return fail(Errc::invalid_argument, fmt::format("unknown variable {}; expected {}{} or {}NAME", name,
+                                                    fmt::join(client_variable_names, ", "),
+                                                    is_precondition_ ? ", listener" : "", family));
   }
 
   static Result<AttributeTerm> call(std::string_view name, AttributeTerm result) {
@@ -110,13 +114,14 @@ class AttributeParser {
                                                : fmt::format("expected {} before `{:.20}`", what, rest_));
   }
 
+  const bool is_precondition_;
   std::string_view rest_;
 };
 
 }  // namespace
 
-Result<AttributeTerm> parse_attribute_term(std::string_view text) {
-  return AttributeParser(text).parse();
+Result<AttributeTerm> parse_attribute_term(std::string_view text, bool is_precondition) {
+  return AttributeParser(text, is_precondition).parse();
 }
 
 }  // namespace meshmq::rule

@@ -21,6 +21,6 @@ struct AttributeTerm {
   std::shared_ptr<const Regex> regex{};  ///< of a call with a literal pattern
 };
 
-Result<AttributeTerm> parse_attribute_term(std::string_view text);
+Result<AttributeTerm> parse_attribute_term(std::string_view text, bool is_precondition = false);
 
 }  // namespace meshmq::rule

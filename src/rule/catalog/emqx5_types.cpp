@@ -52,6 +52,10 @@ constexpr auto members_without_effect = std::to_array<std::string_view>({"resour
                                                                          "kafka_header_value_encode_mode",
                                                                          "parameters.influxdb_type",
                                                                          "undefined_vars_as_null",
+                                                                         "allow_auto_topic_creation",
+                                                                         "health_check_topic",
+                                                                         "ssl.middlebox_comp_mode",
+                                                                         "application_name",
                                                                          "tags"});
 
 constexpr Field source_table[] = {

@@ -16,15 +16,60 @@ constexpr Duration hook_stop_stage_time = std::chrono::seconds(2);
 
 }  // namespace
 
-void HookThread::add(exhook::ServerSettings settings, GrpcTarget target) {
-  const std::size_t pool_size = settings.pool_size;
-  dispatcher_.add(std::move(settings),
-                  channels_.emplace_back(io_, std::move(target), pool_size, [this] { serve_soon(); }));
+void HookThread::configure(std::vector<Wanted> wanted) {
+  boost::asio::post(io_, [this, servers = std::move(wanted)] { prepare(servers); });
+}
+
+void HookThread::prepare(const std::vector<Wanted>& wanted) {
+  const exhook::Dispatcher::Order former = std::exchange(wanted_, {});
+  for (const Wanted& one : wanted) {
+    const auto same = std::ranges::find_if(
+        former, [&](const auto* old) { return old->status().settings.name == one.settings.name; });
+    if (!one.changed && same != former.end()) {
+      wanted_.push_back(*same);
+      continue;
+    }
+    auto channel =
+        std::make_unique<GrpcChannel>(io_, one.target, one.settings.pool_size, [this] { serve_soon(); });
+    wanted_.push_back(&dispatcher_.prepare(one.settings, *channel));
+    servers_.push_back({std::move(channel), wanted_.back()});
+  }
+  ++configurations_;
+  is_switching_ = true;
+  if (dispatcher_.servers().empty()) dispatcher_.set_order(wanted_);
+  dispatcher_.tick(net::read_clock());
+  serve_soon();
+}
+
+void HookThread::switch_when_loaded() {
+  if (!std::ranges::all_of(wanted_, [](const auto* server) { return server->status().is_known(); })) return;
+  is_switching_ = false;
+  dispatcher_.set_order(wanted_);
+  outputs_.status(dispatcher_.status(), true);
+  outputs_.configured(configurations_);
+}
+
+bool HookThread::retire(Server& server, Now now) {
+  exhook::HookServer& client = *server.client;
+  if (std::ranges::count(wanted_, &client) > 0 || dispatcher_.uses(client)) return false;
+  if (server.stage != Stage::running && !client.is_idle() && now.mono < server.stage_ends) return false;
+  // OnProviderUnloaded would follow the OnProviderLoaded of its successor.
+  const bool has_successor = std::ranges::any_of(wanted_, [&](const auto* other) {
+    return other->status().settings.url == client.status().settings.url;
+  });
+  if (server.stage == Stage::unloading || (server.stage == Stage::draining && has_successor)) {
+    dispatcher_.remove(client);
+    return true;
+  }
+  if (server.stage == Stage::draining) client.unload();
+  server.stage = server.stage == Stage::running ? Stage::draining : Stage::unloading;
+  server.stage_ends = now.mono + hook_stop_stage_time;
+  return false;
 }
 
 Result<void> HookThread::start() {
   auto started = os::start_thread("exhook", [this] {
-    tick();
+    boost::asio::post(io_, [this] { tick(); });
     io_.run();
   });
   if (!started) return tl::unexpected<Error>(std::move(started.error()));
@@ -40,6 +85,7 @@ void HookThread::submit(exhook::Batch batch) {
 }
 
 void HookThread::tick() {
+  servers_.remove_if([this](Server& server) { return retire(server, net::read_clock()); });
   dispatcher_.tick(net::read_clock());
   outputs_.status(dispatcher_.status(), dispatcher_.take_changed());
   serve_soon();
@@ -57,7 +103,8 @@ void HookThread::serve_soon() {
 void HookThread::serve() {
   serve_is_posted_ = false;
   const Now now = net::read_clock();
-  for (std::size_t i = 0; i < channels_.size(); ++i) channels_[i].serve(dispatcher_.servers()[i], now);
+  for (const Server& server : servers_) server.channel->serve(*server.client, now);
+  if (is_switching_) switch_when_loaded();
   if (dispatcher_.take_changed()) outputs_.status(dispatcher_.status(), true);
   for (auto& [to, reply] : dispatcher_.take_replies()) outputs_.reply(to, std::move(reply));
   if (stage_ != Stage::running) continue_stop(now);
@@ -79,7 +126,7 @@ void HookThread::continue_stop(Now now) {
   if (now.mono < stage_ends_ && !std::ranges::all_of(dispatcher_.servers(), &exhook::HookServer::is_idle))
     return;
   if (stage_ == Stage::unloading) return io_.stop();
-  for (exhook::HookServer& server : dispatcher_.servers()) server.unload();
+  for (exhook::HookServer* server : dispatcher_.servers()) server->unload();
   enter(Stage::unloading);
 }
 

@@ -3,8 +3,8 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <deque>
 #include <functional>
+#include <list>
 #include <thread>
 
 #include "exhook/dispatcher.hpp"
@@ -20,14 +20,22 @@ class HookThread {
     std::function<void(exhook::Requester, exhook::Reply)> reply;
     /// `changed`: more than counters has changed. It precedes the replies that depend on it.
     std::function<void(const exhook::Status&, bool changed)> status;
+    /// The servers of this call to configure(), counted from 1, have had their first attempt to load, and get
+    /// all new jobs.
+    std::function<void(std::uint64_t)> configured;
+  };
+  struct Wanted {
+    exhook::ServerSettings settings;
+    GrpcTarget target;
+    bool changed = true;  ///< false: the server of this name stays as it is
   };
 
   HookThread(exhook::BrokerInfo broker, Outputs outputs, Logger log)
       : outputs_(std::move(outputs)), dispatcher_(std::move(broker), log) {}
   ~HookThread() { stop(); }
 
-  /// Only before start().
-  void add(exhook::ServerSettings settings, GrpcTarget target);
+  /// Replaces the servers. The former ones serve until the new ones have loaded, and finish their calls.
+  void configure(std::vector<Wanted> wanted);
   Result<void> start();
   void submit(exhook::Batch batch);
   /// Sends the buffered events and OnProviderUnloaded, for two seconds each at most, and joins the thread.
@@ -36,6 +44,17 @@ class HookThread {
  private:
   enum class Stage : std::uint8_t { running, draining, unloading };
 
+  struct Server {
+    std::unique_ptr<GrpcChannel> channel;
+    exhook::HookServer* client = nullptr;
+    Stage stage = Stage::running;
+    TimePoint stage_ends{};
+  };
+
+  void prepare(const std::vector<Wanted>& wanted);
+  void switch_when_loaded();
+  /// True once it can be destroyed.
+  bool retire(Server& server, Now now);
   void tick();
   void serve_soon();
   void serve();
@@ -45,8 +64,11 @@ class HookThread {
   const Outputs outputs_;
   boost::asio::io_context io_{1};
   boost::asio::steady_timer timer_{io_};
-  std::deque<GrpcChannel> channels_;
+  std::list<Server> servers_;
   exhook::Dispatcher dispatcher_;
+  exhook::Dispatcher::Order wanted_;
+  std::uint64_t configurations_ = 0;
+  bool is_switching_ = false;
   bool serve_is_posted_ = false;
   Stage stage_ = Stage::running;
   TimePoint stage_ends_{};

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -15,26 +14,13 @@
 #include "config/run_file.hpp"
 #include "discovery/provider.hpp"
 #include "server/disk/former_name.hpp"
+#include "server/settings/address_checks.hpp"
 #include "server/settings/component_settings.hpp"
 #include "server/settings/configuration.hpp"
 
 namespace meshmq::server {
 
 namespace {
-
-boost::system::error_code try_to_bind(const std::string& host, std::uint16_t port) {
-  using boost::asio::ip::tcp;
-  boost::asio::io_context io;
-  boost::system::error_code error;
-  const auto found = tcp::resolver(io).resolve(host.empty() ? "0.0.0.0" : host, "0", error);
-  if (error) return error;
-  const tcp::endpoint endpoint(found.begin()->endpoint().address(), port);
-  tcp::acceptor socket(io);
-  socket.open(endpoint.protocol(), error);
-  if (!error) socket.set_option(tcp::acceptor::reuse_address(true), error);
-  if (!error) socket.bind(endpoint, error);
-  return error;
-}
 
 /// Of a port that the running node holds, only the address can be tried.
 void check_ports(const config::Config& config, const config::RunFile& running,

@@ -1,15 +1,33 @@
 #include "server/settings/acl_source.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "node/access/access_admin.hpp"
 
 namespace meshmq::server {
 
+std::string acl_file_or_copy(const config::Access& options) {
+  const std::string copy = node::from_inline_acl(options.acl_copy).value_or("");
+  const std::string heading = options.acl_file + "\n";
+  if (std::error_code error; !copy.starts_with(heading) || std::filesystem::exists(options.acl_file, error))
+    return options.acl_file;
+  return node::to_inline_acl(copy.substr(heading.size()));
+}
+
+std::string effective_acl(const config::Access& options) {
+  return options.acl_file_enabled ? acl_file_or_copy(options) : "none";
+}
+
+Result<std::string> make_acl_copy(const std::string& path) {
+  return access::acl_text(path).map([&](const std::string& text) {
+    return text.size() > node::inline_acl_bytes_max ? std::string() : node::to_inline_acl(path + "\n" + text);
+  });
+}
+
 access::AclFile read_acl(const std::string& path) {
-  if (path.empty()) return access::parse_acl(access::default_acl(), "default rules");
-  return access::is_acl_path(path) ? access::read_acl_file(path)
-                                   : access::parse_acl(path == "none" ? "" : path, "acl_file");
+  return path.empty() ? access::parse_acl(access::default_acl(), "default rules")
+                      : access::read_acl_file(path);
 }
 
 std::string unreachable_nomatch(const std::string& path, const broker::AclRules& rules,
@@ -24,6 +42,8 @@ std::string unreachable_nomatch(const std::string& path, const broker::AclRules&
 }
 
 Result<std::size_t> AclSource::load() {
+  if (const std::string path = effective_acl(options_); std::exchange(path_, path) != path)
+    had_rules_ = false;
   access::AclFile file = read_acl(path_);
   // A full disk or an editor has emptied it.
   if (file.errors.empty() && file.rules->empty() && had_rules_)
@@ -41,6 +61,10 @@ Result<std::size_t> AclSource::load() {
   if (const std::string warning = unreachable_nomatch(path_, *file.rules, admin_->config().broker);
       !warning.empty())
     log_.warning("{}", warning);
+  copy_.reset();
+  if (!path_.empty() && access::is_acl_path(path_)) {
+    if (auto copy = make_acl_copy(path_)) copy_.emplace(path_, *std::move(copy));
+  }
   if (on_loaded) on_loaded(path_);
   return file.rules->size();
 }

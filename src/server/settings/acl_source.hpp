@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "base/log.hpp"
 #include "base/result.hpp"
 #include "broker/contract/config.hpp"
+#include "config/contract/access_options.hpp"
 
 namespace meshmq::node {
 class AccessAdmin;
@@ -18,6 +20,12 @@ class AccessAdmin;
 
 namespace meshmq::server {
 
+/// The value of acl_file, or the cluster's copy if this node lacks that file.
+std::string acl_file_or_copy(const config::Access& options);
+/// The same, or `none` if the file is disabled.
+std::string effective_acl(const config::Access& options);
+/// The value of cluster.acl_copy for a file; empty if it is too large. Fails if it cannot be read.
+Result<std::string> make_acl_copy(const std::string& path);
 /// The file, or the default rules if `path` is empty.
 access::AclFile read_acl(const std::string& path);
 
@@ -28,7 +36,7 @@ std::string unreachable_nomatch(const std::string& path, const broker::AclRules&
 /// Thread rule: the control thread.
 class AclSource {
  public:
-  AclSource(std::string path, Logger log) : path_(std::move(path)), log_(log) {}
+  AclSource(config::Access options, Logger log) : options_(std::move(options)), log_(log) {}
 
   /// Completes construction. `admin` receives the rules and must outlive the last load().
   void attach(node::AccessAdmin& admin) { admin_ = &admin; }
@@ -37,14 +45,15 @@ class AclSource {
   Result<std::size_t> load();
   /// Called with the path of rules that have been put in force.
   std::function<void(const std::string&)> on_loaded;
-  /// Changes the path; load() must follow.
-  void set_path(std::string path) {
-    path_ = std::move(path);
-    had_rules_ = false;
-  }
+  /// load() must follow.
+  void configure(const config::Access& options) { options_ = options; }
+  /// Once after each load of a file: its path and its value for cluster.acl_copy.
+  std::optional<std::pair<std::string, std::string>> take_copy() { return std::exchange(copy_, {}); }
 
  private:
+  config::Access options_;
   std::string path_;
+  std::optional<std::pair<std::string, std::string>> copy_;
   bool had_rules_ = false;
   Logger log_;
   node::AccessAdmin* admin_ = nullptr;

@@ -6,13 +6,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/context/switchable_group.hpp"
 #include "base/printable.hpp"
 #include "config/schema/effect.hpp"
 #include "config/schema/schema.hpp"
 #include "config/schema/secrecy.hpp"
 #include "config/source/nearest.hpp"
 #include "config/source/spelling.hpp"
-#include "sasl/same_secret.hpp"
+#include "server/settings/acl_source.hpp"
+#include "server/settings/address_checks.hpp"
 #include "server/settings/config_sources.hpp"
 #include "server/settings/configuration.hpp"
 
@@ -75,7 +77,41 @@ std::string closing_listener_warning(const config::Merged& running, const config
          "keep it, set listener.tcp.external = 0.0.0.0:1883";
 }
 
+/// All checks that need no socket.
+config::Loaded load_and_check(const config::Merged& merged, const config::Request& request) {
+  config::Loaded loaded = config::load(merged, request.environment);
+  if (loaded.merged.has_emqx5) check_emqx_leftovers(loaded);
+  if (loaded.errors.empty()) check_files(loaded);
+  return loaded;
+}
+
+/// Removes and returns the keys that the nodes set by themselves. They are saved apart, because 0.3.0 would
+/// not start with them.
+config::Values take_implied_keys(config::Values& values) {
+  config::Values implied;
+  for (const auto& [key, value] : values) {
+    const bool enables =
+        value == "true" && key == admin::setting_group(key) + ".enable" && admin::is_switchable_group(key);
+    if (enables || key == config::Saved::acl_copy_key) implied.emplace(key, value);
+  }
+  for (const auto& [key, value] : implied) values.erase(key);
+  return implied;
+}
+
 }  // namespace
+
+bool is_access_key(std::string_view key) {
+  constexpr std::string_view of_zones[] = {"acl",        "auth",       "anonymous",
+                                           "mountpoint", "enable_ban", "use_username_as_clientid"};
+  const std::string_view group = config::group_of(key);
+  const std::string_view last = key.substr(key.rfind('.') + 1);
+  if (group == "zone")
+    return std::ranges::any_of(of_zones, [&](auto word) { return last.find(word) != last.npos; });
+  // The rows of a bootstrap file are replicated.
+  if (last.starts_with("bootstrap_")) return false;
+  return group == "access" || group == "auth" || group == "exhook" || group == "client_attrs" ||
+         key.starts_with("mqtt.client_attrs") || key == config::Saved::acl_copy_key;
+}
 
 RuntimeConfig::RuntimeConfig(config::Request request, config::Merged running, std::string node,
                              const DataDir& data, Logger log, Apply apply)
@@ -86,7 +122,11 @@ RuntimeConfig::RuntimeConfig(config::Request request, config::Merged running, st
       apply_(std::move(apply)),
       layers_(config::read_layers(request_)),
       running_(std::move(running)),
-      desired_(running_) {}
+      desired_(running_),
+      current_(config::load(running_, request_.environment).config) {
+  complete(current_);
+  zone_numbers_.renumber(current_);
+}
 
 // ---------------------------------------------------------------- what holds
 
@@ -117,8 +157,29 @@ std::vector<admin::ConfigEntry> RuntimeConfig::entries() const {
   return result;
 }
 
-bool RuntimeConfig::has_secret(const std::string& key, std::string_view value) const {
-  return sasl::same_secret(value_in(running_, key), value);
+std::string RuntimeConfig::value_of(const std::string& key) const {
+  return value_in(running_, key);
+}
+
+bool RuntimeConfig::has_own_value(const std::string& key) const {
+  config::Layers layers = layers_;
+  layers.saved.cluster.erase(key);
+  if (key.starts_with("zone.")) layers.saved.cluster.erase(key.substr(0, key.find('.', 5)) + ".inherits");
+  const config::Merged merged = config::merge(layers);
+  return merged.settings.contains(key) || (key == "listener.tcp.external" && !running_.listener_named);
+}
+
+Result<std::string> RuntimeConfig::acl_text() const {
+  // The default rules yield to acl_nomatch = deny. Saved as a text, they would not.
+  if (current_.access.acl_file.empty() && !current_.node.broker.acl_nomatch_allow) return std::string();
+  return access::acl_text(acl_file_or_copy(current_.access));
+}
+
+std::optional<std::string> RuntimeConfig::acl_copy_for(const std::string& acl_file) const {
+  const auto copy =
+      acl_file.empty() || !access::is_acl_path(acl_file) ? Result<std::string>() : make_acl_copy(acl_file);
+  if (!copy || *copy == current_.access.acl_copy) return std::nullopt;
+  return *copy;
 }
 
 std::string RuntimeConfig::hint(std::string_view key) const {
@@ -128,19 +189,32 @@ std::string RuntimeConfig::hint(std::string_view key) const {
 
 // ---------------------------------------------------------------- changes
 
-RuntimeConfig::Plan RuntimeConfig::plan(config::Layers layers) const {
+bool RuntimeConfig::is_in_new_group(const std::string& key, const config::Merged& desired) const {
+  const std::string group = admin::setting_group(key);
+  if (!admin::is_switchable_group(group) || desired.settings.contains(group + ".enable")) return false;
+  if (group == "listener.tcp.external" && !running_.listener_named) return false;
+  return std::ranges::none_of(running_.settings, [&](const auto& one) {
+    return one.first.starts_with(group) && admin::setting_group(one.first) == group;
+  });
+}
+
+RuntimeConfig::Plan RuntimeConfig::plan(config::Layers layers, NewGroups groups) const {
   Plan plan;
   plan.layers = std::move(layers);
   plan.desired = config::merge(plan.layers);
-  config::Loaded desired = config::load(plan.desired, request_.environment);
-  if (desired.merged.has_emqx5) check_emqx_leftovers(desired);
-  if (desired.errors.empty()) check_files(desired);
+  config::Loaded desired = load_and_check(plan.desired, request_);
   plan.errors = std::move(desired.errors);
   plan.warnings = std::move(desired.warnings);
   if (!plan.errors.empty()) return plan;
+  plan.bad_addresses = unusable_addresses(current_, desired.config);
+  const auto would_bind = [&](const std::string& key) {
+    const std::string group = admin::setting_group(key);
+    return plan.bad_addresses.contains(group) && (key == group || key == group + ".enable");
+  };
   config::Merged effective = running_;
   for (const std::string& key : differences(running_, plan.desired)) {
-    if (!is_hot(key)) {
+    if (!is_hot(key) || would_bind(key) ||
+        (groups == NewGroups::wait && is_in_new_group(key, plan.desired))) {
       plan.cold.insert(key);
       continue;
     }
@@ -174,8 +248,8 @@ std::vector<ConfigChange> RuntimeConfig::outcome(const Plan& plan, const ConfigV
     } else if (plan.cold.contains(key)) {
       change.result = ConfigResult::restart;
       change.message = "takes effect after a restart of the node";
-      const std::string warning = closing_listener_warning(running_, plan.desired);
-      if (!warning.empty() && key.starts_with("listener.")) change.message += "; warning: " + warning;
+      if (is_in_new_group(key, plan.desired))
+        change.message += fmt::format(", or when you set {}.enable=true", admin::setting_group(key));
     } else if (!plan.hot.contains(key)) {
       change.message = "unchanged";
     } else if (config::effect_of(key) == Effect::new_clients) {
@@ -183,10 +257,39 @@ std::vector<ConfigChange> RuntimeConfig::outcome(const Plan& plan, const ConfigV
     }
     result.push_back(std::move(change));
   }
+  if (plan.errors.empty() && !result.empty()) add_warnings(plan, result);
   return result;
 }
 
-std::string RuntimeConfig::obstacle(const std::string& key, const std::string& value) const {
+/// A warning goes to the first key that it is about. One that the change has caused elsewhere goes to the
+/// first of all.
+void RuntimeConfig::add_warnings(const Plan& plan, std::vector<ConfigChange>& changes) const {
+  const auto add = [](ConfigChange& change, const std::string& warning) {
+    change.message += fmt::format("{}warning: {}", change.message.empty() ? "" : "; ", warning);
+  };
+  const std::string closing = closing_listener_warning(running_, plan.desired);
+  for (ConfigChange& change : changes) {
+    if (!closing.empty() && change.key.starts_with("listener.")) add(change, closing);
+    const auto bad = plan.bad_addresses.find(admin::setting_group(change.key));
+    if (bad != plan.bad_addresses.end() && change.result == ConfigResult::restart)
+      add(change, bad->second + "; the node would not start like this");
+  }
+  if (!warnings_ && !plan.warnings.empty()) warnings_ = load_and_check(desired_, request_).warnings;
+  for (const std::string& warning : plan.warnings) {
+    const auto about = std::ranges::find_if(changes, [&](const ConfigChange& change) {
+      const std::string& key = change.key;
+      const std::string subject = key.starts_with("zone.") ? key.substr(0, key.find('.', 5)) : key;
+      return warning.find(subject + ":") != std::string::npos;
+    });
+    if (about != changes.end()) {
+      add(*about, warning);
+    } else if (warnings_ && std::ranges::count(*warnings_, warning) == 0) {
+      add(changes.front(), warning);
+    }
+  }
+}
+
+std::string RuntimeConfig::value_error(const std::string& key, const std::string& value) const {
   const config::Key* row = config::find_key(key);
   if (row == nullptr || key.find('*') != std::string::npos) return "unknown key" + hint(key);
   if (config::effect_of(key) == Effect::file_only)
@@ -199,6 +302,11 @@ std::string RuntimeConfig::obstacle(const std::string& key, const std::string& v
       return fmt::format("{} = {}: expected {}", key, shortened(config::loggable(key, value, hidden), 200),
                          parsed.error().message);
   }
+  return "";
+}
+
+std::string RuntimeConfig::obstacle(const std::string& key, const std::string& value) const {
+  if (std::string error = value_error(key, value); !error.empty()) return error;
   for (const config::Source* source : {&layers_.environment, &layers_.arguments}) {
     for (const config::Setting& setting : source->settings) {
       if (setting.key == key)
@@ -214,7 +322,7 @@ std::vector<ConfigChange> RuntimeConfig::unusable(const ConfigValues& values) co
   for (const auto& [key, value] : values) {
     std::string why = obstacle(key, value);
     any = any || !why.empty();
-    if (why.empty()) why = "not applied because another key in the request was rejected";
+    if (why.empty()) why = admin::refused_with_others;
     result.push_back({key, node_, ConfigResult::refused, std::move(why)});
   }
   if (!any) result.clear();
@@ -236,7 +344,25 @@ std::vector<ConfigChange> RuntimeConfig::try_for_cluster(const ConfigValues& val
   if (auto wrong = unusable(values); !wrong.empty()) return wrong;
   config::Layers layers = layers_;
   put_for_cluster(layers.saved, values);
-  return outcome(plan(std::move(layers)), values);
+  std::vector<ConfigChange> result = outcome(plan(layers), values);
+  for (ConfigChange& change : result) {
+    // Only a cluster-wide value that changes replaces the node's own.
+    const auto before = layers_.saved.cluster.find(change.key);
+    const std::string& wanted = layers.saved.cluster[change.key];
+    const auto own = layers_.saved.node.find(change.key);
+    if (change.result == ConfigResult::refused || own == layers_.saved.node.end() || own->second == wanted ||
+        wanted != (before == layers_.saved.cluster.end() ? "" : before->second))
+      continue;
+    change.result = ConfigResult::overridden;
+    change.message = "the node has a value of its own; remove it there with `conf unset`";
+  }
+  return result;
+}
+
+Result<config::Config> RuntimeConfig::preview(const ConfigValues& values) const {
+  return plan_for_cluster(values, NewGroups::start).map([](const Plan& planned) {
+    return planned.effective.config;
+  });
 }
 
 std::vector<ConfigChange> RuntimeConfig::reload() {
@@ -250,7 +376,7 @@ std::vector<ConfigChange> RuntimeConfig::reload() {
     if (layers.file.errors.empty() && std::ranges::count(layers.emqx5.files, file) == 0)
       layers.file.errors.push_back(file + " is missing or contains no settings");
   }
-  Plan planned = plan(std::move(layers));
+  Plan planned = plan(std::move(layers), NewGroups::start);
   for (const std::string& error : planned.errors) log_.error("Configuration not reloaded: {}", error);
   if (!planned.errors.empty()) return refused(planned.errors);
   ConfigValues changed;
@@ -267,37 +393,74 @@ std::vector<ConfigChange> RuntimeConfig::reload() {
   return result;
 }
 
-void RuntimeConfig::cluster_changed(const ConfigValues& values) {
+void RuntimeConfig::cluster_changed(const ConfigValues& values, NewGroups groups) {
+  if (!unapplied_access_.empty()) groups = NewGroups::start;
+  for (const auto& [key, value] : values) unapplied_[key] = value;
+  unapplied_access_.clear();
   ConfigValues fresh;
-  for (const auto& [key, value] : values) {
+  for (const auto& [key, value] : std::exchange(unapplied_, {})) {
     const auto known = layers_.saved.cluster.find(key);
     if (value != (known == layers_.saved.cluster.end() ? std::string() : known->second))
       fresh.emplace_back(key, value);
   }
-  if (fresh.empty() || take_for_cluster(fresh)) return;
-  // Some of them may be of use alone.
-  for (const auto& one : fresh) take_for_cluster({one});
+  if (fresh.empty() || take_for_cluster(fresh, groups).empty()) return logged_.clear();
+  ConfigValues usable;
+  for (const ConfigValues& group : admin::by_setting_group(fresh)) {
+    ConfigValues tried = usable;
+    tried.insert(tried.end(), group.begin(), group.end());
+    if (const auto planned = plan_for_cluster(tried, groups)) {
+      usable = std::move(tried);
+    } else {
+      note_unapplied(group, planned.error().message);
+    }
+  }
+  // In one change, so that no client meets a part of it.
+  if (const std::string why = usable.empty() ? "" : take_for_cluster(usable, groups); !why.empty())
+    note_unapplied(usable, why);
 }
 
-bool RuntimeConfig::take_for_cluster(const ConfigValues& values) {
+void RuntimeConfig::note_unapplied(const ConfigValues& group, const std::string& why) {
+  const std::string name =
+      group.size() == 1 ? group.front().first : admin::setting_group(group.front().first);
+  const std::string error = fmt::format("{} is not applied on this node: {}", name, why);
+  if (logged_.insert(error).second) log_.error("conf set --cluster: {}", error);
+  for (const auto& value : group) {
+    unapplied_.insert(value);
+    // A listener that does not open admits nobody, but one that is open may lack a restriction.
+    const bool is_open = std::ranges::any_of(current_.listeners, [&](const config::Listener& listener) {
+      return listener.tls.setting == admin::setting_group(value.first);
+    });
+    if ((is_open || is_access_key(value.first)) && !layers_.saved.node.contains(value.first))
+      unapplied_access_ = "the cluster's " + error;
+  }
+}
+
+Result<RuntimeConfig::Plan> RuntimeConfig::plan_for_cluster(const ConfigValues& values,
+                                                            NewGroups groups) const {
   for (const auto& [key, value] : values) {
-    const std::string why = obstacle(key, value);
-    if (!why.empty() && values.size() == 1)
-      log_.error("conf set --cluster: {} is not applied on this node: {}", key, why);
-    if (!why.empty()) return false;
+    if (std::string why = value_error(key, value); !why.empty())
+      return fail(Errc::invalid_argument, std::move(why));
   }
   config::Layers layers = layers_;
   put_for_cluster(layers.saved, values);
-  Plan planned = plan(std::move(layers));
-  if (!planned.errors.empty()) {
-    if (values.size() == 1)
-      log_.error("conf set --cluster: {} is not applied on this node: {}", values[0].first,
-                 planned.errors.front());
-    return false;
+  Plan planned = plan(std::move(layers), groups);
+  if (!planned.errors.empty()) return fail(Errc::invalid_argument, planned.errors.front());
+  return planned;
+}
+
+std::string RuntimeConfig::take_for_cluster(const ConfigValues& values, NewGroups groups) {
+  auto planned = plan_for_cluster(values, groups);
+  if (!planned) return planned.error().message;
+  for (const auto& [key, value] : values) {
+    if (const std::string why = obstacle(key, value);
+        !why.empty() && value != value_in(planned->desired, key))
+      log_.error("conf set --cluster: {} is not applied on this node: {}", key, why);
   }
-  if (const auto done = carry_out(std::move(planned)); !done)
-    log_.error("conf set --cluster: {}", done.error().message);
-  return true;
+  // Even on a full disk they must apply. The next start takes them from the cluster again.
+  if (const auto saved = save(planned->layers.saved); !saved)
+    log_.error("conf set --cluster: {}", saved.error().message);
+  put_in_effect(*std::move(planned));
+  return {};
 }
 
 Result<void> RuntimeConfig::add_pins(const config::Values& pins) {
@@ -323,13 +486,21 @@ Result<void> RuntimeConfig::save(const config::Saved& saved) const {
     if (!done) return done;
   }
   if (saved.cluster == layers_.saved.cluster) return {};
-  return data_.replace(config::Saved::cluster_file, config::format_saved(saved.cluster), owner_only);
+  config::Values cluster = saved.cluster;
+  config::Values before = layers_.saved.cluster;
+  if (const config::Values implied = take_implied_keys(cluster); implied != take_implied_keys(before)) {
+    auto done = data_.replace(config::Saved::acl_copy_file, config::format_saved(implied), owner_only);
+    if (!done) return done;
+  }
+  return data_.replace(config::Saved::cluster_file, config::format_saved(cluster), owner_only);
 }
 
 void RuntimeConfig::tell(const Plan& plan) const {
   const auto value_or_default = [](const config::Merged& merged, const std::string& key) {
-    return merged.settings.contains(key) ? config::loggable(key, value_in(merged, key), hidden)
-                                         : std::string("(default)");
+    const std::string value = value_in(merged, key);
+    const auto rules = admin::setting_group(key) == "acl_file" ? node::from_inline_acl(value) : std::nullopt;
+    if (rules) return printable(shortened(*rules, 2000));
+    return merged.settings.contains(key) ? config::loggable(key, value, hidden) : std::string("(default)");
   };
   for (const auto* keys : {&plan.hot, &plan.cold}) {
     for (const std::string& key : *keys) {
@@ -352,7 +523,13 @@ void RuntimeConfig::tell(const Plan& plan) const {
 
 Result<void> RuntimeConfig::carry_out(Plan plan) {
   if (auto saved = save(plan.layers.saved); !saved) return saved;
+  put_in_effect(std::move(plan));
+  return {};
+}
+
+void RuntimeConfig::put_in_effect(Plan plan) {
   tell(plan);
+  for (const auto& [key, why] : plan.bad_addresses) log_.warning("{}: {}", key, why);
   if (const std::string warning = closing_listener_warning(running_, plan.desired);
       !warning.empty() && !desired_.listener_named)
     log_.warning("A listener was configured: {}", warning);
@@ -364,8 +541,11 @@ Result<void> RuntimeConfig::carry_out(Plan plan) {
   layers_ = std::move(plan.layers);
   desired_ = std::move(plan.desired);
   running_ = std::move(plan.effective.merged);
-  if (!plan.hot.empty()) apply_({plan.effective.config, plan.hot});
-  return {};
+  warnings_ = std::move(plan.warnings);
+  if (plan.hot.empty()) return;
+  zone_numbers_.renumber(plan.effective.config);
+  const config::Config former = std::exchange(current_, std::move(plan.effective.config));
+  apply_({current_, plan.hot, former});
 }
 
 }  // namespace meshmq::server

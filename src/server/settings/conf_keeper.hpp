@@ -2,6 +2,8 @@
 // What `conf set`, `conf reload` and SIGHUP do to a running node.
 
 #include <functional>
+#include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -11,6 +13,7 @@
 #include "base/log.hpp"
 #include "config/load.hpp"
 #include "server/disk/data_dir.hpp"
+#include "server/settings/zone_numbers.hpp"
 
 namespace meshmq::server {
 
@@ -23,6 +26,9 @@ struct SettingChange {
   bool now = false;
 };
 
+/// Whether the key decides who may connect, or which topics a client may use. Not for those of listeners.
+bool is_access_key(std::string_view key);
+
 /// Holds the configuration's sources and the values in effect. A change modifies one source; all sources are
 /// then merged and validated as at the start. Settings that can change at run time are applied, and the rest
 /// wait for a restart. An invalid change has no effect.
@@ -32,9 +38,13 @@ class RuntimeConfig final : public admin::Configuration {
   struct Applied {
     const config::Config& config;
     const std::set<std::string>& keys;  ///< that have other values
+    const config::Config& former;
   };
   /// Gives the node another configuration, which differs only in what may change while it runs.
   using Apply = std::function<void(const Applied&)>;
+  /// What becomes of a listener, backend or hook server that does not run yet and lacks the key `enable`.
+  /// `conf set` may be building it key by key, and a part of it could admit or refuse the wrong clients.
+  enum class NewGroups : bool { wait, start };
 
   /// `running`: what the node was started with, of `request`. `data` must outlive it.
   RuntimeConfig(config::Request request, config::Merged running, std::string node, const DataDir& data,
@@ -47,20 +57,30 @@ class RuntimeConfig final : public admin::Configuration {
   std::function<void()> on_reload;
 
   const config::Request& sources() const { return request_; }
+  /// The settings in effect.
+  const config::Config& current() const { return current_; }
   const config::Merged& running() const { return running_; }
   const config::Merged& desired() const { return desired_; }
   const config::Values& pins() const { return layers_.saved.pinned; }
   std::vector<admin::ConfigEntry> entries() const override;
-  bool has_secret(const std::string& key, std::string_view value) const override;
+  std::string value_of(const std::string& key) const override;
+  bool has_own_value(const std::string& key) const override;
+  Result<std::string> acl_text() const override;
+  std::optional<std::string> acl_copy_for(const std::string& acl_file) const override;
   bool has_emqx5() const override { return running_.has_emqx5; }
   std::vector<admin::ConfigChange> change(const admin::ConfigValues& values) override;
   std::vector<admin::ConfigChange> try_for_cluster(const admin::ConfigValues& values) const override;
   std::vector<admin::ConfigChange> reload() override;
   std::string hint(std::string_view key) const override;
 
-  /// Applies changed cluster-wide values; an empty one was removed. Values that this node cannot apply are
-  /// logged and skipped.
-  void cluster_changed(const admin::ConfigValues& values);
+  /// Applies changed cluster-wide values; an empty one was removed. Groups that this node cannot apply are
+  /// logged, and tried again with each call.
+  void cluster_changed(const admin::ConfigValues& values, NewGroups groups = NewGroups::wait);
+  bool has_unapplied() const { return !unapplied_.empty(); }
+  /// Why the cluster's access policy does not apply on this node; empty if it does.
+  const std::string& unapplied_access() const { return unapplied_access_; }
+  /// The settings that would be in effect with these cluster-wide values.
+  Result<config::Config> preview(const admin::ConfigValues& values) const;
   /// Saves and applies the pins of another member.
   Result<void> add_pins(const config::Values& pins);
 
@@ -74,17 +94,25 @@ class RuntimeConfig final : public admin::Configuration {
     std::set<std::string> cold;
     std::vector<std::string> errors;
     std::vector<std::string> warnings;
+    std::map<std::string, std::string> bad_addresses;  ///< why, by key
   };
-  Plan plan(config::Layers layers) const;
+  Plan plan(config::Layers layers, NewGroups groups = NewGroups::wait) const;
+  bool is_in_new_group(const std::string& key, const config::Merged& desired) const;
+  Result<Plan> plan_for_cluster(const admin::ConfigValues& values, NewGroups groups) const;
   std::vector<admin::ConfigChange> outcome(const Plan& plan, const admin::ConfigValues& values) const;
   std::vector<admin::ConfigChange> refused(const std::vector<std::string>& errors) const;
   /// The values that cannot take effect from any source; empty if all can.
   std::vector<admin::ConfigChange> unusable(const admin::ConfigValues& values) const;
+  void add_warnings(const Plan& plan, std::vector<admin::ConfigChange>& changes) const;
+  std::string value_error(const std::string& key, const std::string& value) const;
   std::string obstacle(const std::string& key, const std::string& value) const;
   void tell(const Plan& plan) const;
   Result<void> carry_out(Plan plan);
+  void put_in_effect(Plan plan);
   Result<void> save(const config::Saved& saved) const;
-  bool take_for_cluster(const admin::ConfigValues& values);
+  /// Returns why not.
+  std::string take_for_cluster(const admin::ConfigValues& values, NewGroups groups);
+  void note_unapplied(const admin::ConfigValues& group, const std::string& why);
 
   const config::Request request_;
   const std::string node_;
@@ -94,6 +122,12 @@ class RuntimeConfig final : public admin::Configuration {
   config::Layers layers_;
   config::Merged running_;  ///< in effect
   config::Merged desired_;  ///< in effect after a restart
+  config::Config current_;
+  ZoneNumbers zone_numbers_;
+  mutable std::optional<std::vector<std::string>> warnings_;  ///< of desired_, from the first change on
+  config::Values unapplied_;                                  ///< cluster-wide values
+  std::string unapplied_access_;
+  std::set<std::string> logged_;  ///< errors about unapplied_
 };
 
 }  // namespace meshmq::server

@@ -1,4 +1,5 @@
 #include "server/settings/config_sources.hpp"
+#include "base/printable.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -87,8 +88,9 @@ std::vector<std::string> describe_sources(const config::Request& request, const 
   if (!request.saved.node.empty()) files.push_back((data_dir / config::Saved::node_file).string());
   if (files.empty()) files.emplace_back("none (built-in defaults)");
   const std::string& acl_file = loaded.config.access.acl_file;
-  std::vector<std::string> lines = {fmt::format("Configuration files: {}", fmt::join(files, ", ")),
-                                    "ACL file: " + (acl_file.empty() ? "none (built-in rules)" : acl_file)};
+  std::vector<std::string> lines = {
+      fmt::format("Configuration files: {}", fmt::join(files, ", ")),
+      "ACL file: " + (acl_file.empty() ? "none (built-in rules)" : shortened(acl_file, 1000))};
   for (const auto& [key, by] : loaded.merged.overridden)
     lines.push_back(fmt::format("{}: {}", key, by.describe(key)));
   return lines;

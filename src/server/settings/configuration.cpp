@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "access/backends.hpp"
+#include "access/client_attributes.hpp"
 #include "base/bytes.hpp"
 #include "base/hash.hpp"
 #include "broker/acl/client_acl.hpp"
@@ -17,6 +18,7 @@
 #include "server/settings/acl_source.hpp"
 #include "server/settings/bootstrap_files.hpp"
 #include "server/settings/cgroup.hpp"
+#include "server/settings/component_settings.hpp"
 #include "server/settings/listener_setup.hpp"
 #include "server/settings/locked_kv_store.hpp"
 
@@ -70,6 +72,38 @@ void warn_of_open_events(config::Loaded& loaded, const broker::AclRulesPtr& rule
   }
 }
 
+void check_named_files(config::Loaded& loaded) {
+  for (const config::Listener& listener : loaded.config.listeners) {
+    if (auto setup = prepare_listener(listener, loaded.warnings); !setup)
+      loaded.errors.push_back(std::move(setup.error().message));
+  }
+  const config::Management& management = loaded.config.management;
+  for (const config::HttpListener* listener : {&management.dashboard_tls, &management.api_tls}) {
+    if (!listener->on) continue;
+    if (auto tls = net::TlsListener::open(listener->tls, loaded.warnings); !tls)
+      loaded.errors.push_back(std::move(tls.error().message));
+  }
+  if (const std::string file = loaded.config.mesh.tls_file(); !file.empty()) {
+    if (auto tls = net::DistTls::open(file, loaded.warnings); !tls)
+      loaded.errors.push_back(std::move(tls.error().message));
+  }
+  for (std::string& error : access::backend_errors(loaded.config.access))
+    loaded.errors.push_back(std::move(error));
+  if (auto files = read_bootstrap_files(loaded.config, loaded.warnings); !files)
+    loaded.errors.push_back(std::move(files.error().message));
+  if (auto conditions = access::make_preconditions(loaded.config); !conditions)
+    loaded.errors.push_back(std::move(conditions.error().message));
+  const std::string acl_file = effective_acl(loaded.config.access);
+  const access::AclFile acl = read_acl(acl_file);
+  loaded.errors.insert(loaded.errors.end(), acl.errors.begin(), acl.errors.end());
+  if (!acl.errors.empty()) return;
+  warn_of_open_events(loaded, acl.rules);
+  check_hook_servers(loaded, *acl.rules);
+  if (std::string warning = unreachable_nomatch(acl_file, *acl.rules, loaded.config.node.broker);
+      !warning.empty())
+    loaded.warnings.push_back(std::move(warning));
+}
+
 }  // namespace
 
 config::Request request_of(const Options& options, std::vector<std::string>& errors) {
@@ -101,34 +135,29 @@ void complete(config::Config& config) {
   }
 }
 
+std::string with_origin(const std::string& error, const config::Merged& merged,
+                        const config::Config& config) {
+  const auto mentions = [&](const std::string& text) { return error.find(text) != std::string::npos; };
+  std::string cause;
+  for (const ListenAddress& address : listen_addresses(config)) {
+    if (mentions(fmt::format("{}:{}:", address.host, address.port)) ||
+        mentions(fmt::format("[{}]:{}:", address.host, address.port)))
+      cause = address.key;
+  }
+  for (const auto& [key, setting] : merged.settings) {
+    const bool names_file = key.ends_with("file") || key.starts_with("listener.unix.");
+    if (mentions(key + ":") || (cause.empty() && names_file && mentions(setting.value + ":"))) cause = key;
+  }
+  const auto setting = merged.settings.find(cause);
+  if (setting == merged.settings.end()) return error;
+  const std::string& origin = setting->second.origin;
+  if (origin == "--set" || config::is_default_origin(origin) || mentions(origin)) return error;
+  return fmt::format("{} ({} is set by {})", error, cause, origin);
+}
+
 void check_files(config::Loaded& loaded) {
-  for (const config::Listener& listener : loaded.config.listeners) {
-    if (auto setup = prepare_listener(listener, loaded.warnings); !setup)
-      loaded.errors.push_back(std::move(setup.error().message));
-  }
-  const config::Management& management = loaded.config.management;
-  for (const config::HttpListener* listener : {&management.dashboard_tls, &management.api_tls}) {
-    if (!listener->on) continue;
-    if (auto tls = net::TlsListener::open(listener->tls, loaded.warnings); !tls)
-      loaded.errors.push_back(std::move(tls.error().message));
-  }
-  if (const std::string file = loaded.config.mesh.tls_file(); !file.empty()) {
-    if (auto tls = net::DistTls::open(file, loaded.warnings); !tls)
-      loaded.errors.push_back(std::move(tls.error().message));
-  }
-  for (std::string& error : access::backend_errors(loaded.config.access))
-    loaded.errors.push_back(std::move(error));
-  if (auto files = read_bootstrap_files(loaded.config, loaded.warnings); !files)
-    loaded.errors.push_back(std::move(files.error().message));
-  const std::string& acl_file = loaded.config.access.acl_file;
-  const access::AclFile acl = read_acl(acl_file);
-  loaded.errors.insert(loaded.errors.end(), acl.errors.begin(), acl.errors.end());
-  if (!acl.errors.empty()) return;
-  warn_of_open_events(loaded, acl.rules);
-  check_hook_servers(loaded, *acl.rules);
-  if (std::string warning = unreachable_nomatch(acl_file, *acl.rules, loaded.config.node.broker);
-      !warning.empty())
-    loaded.warnings.push_back(std::move(warning));
+  check_named_files(loaded);
+  for (std::string& error : loaded.errors) error = with_origin(error, loaded.merged, loaded.config);
 }
 
 }  // namespace meshmq::server

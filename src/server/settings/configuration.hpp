@@ -16,4 +16,7 @@ void complete(config::Config& config);
 /// Adds what is wrong with files that it names: certificates, rules.
 void check_files(config::Loaded& loaded);
 
+/// Adds the key that the error is about and where it is set, unless that is the command line or a default.
+std::string with_origin(const std::string& error, const config::Merged& merged, const config::Config& config);
+
 }  // namespace meshmq::server

@@ -45,32 +45,6 @@ bool controls_access(std::string_view key) {
   return config::group_of(key) == "access" || config::group_of(key) == "auth";
 }
 
-/// Drops comments and line breaks, except in quotes.
-std::string on_one_line(std::string_view text, std::string_view comment) {
-  std::string line;
-  char quote = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (quote == 0 && text.substr(i).starts_with(comment)) {
-      i = std::min(text.find('\n', i), text.size()) - 1;
-    } else if (quote == 0) {
-      line += c == '\n' ? ' ' : c;
-      if (c == '"' || c == '\'') quote = c;
-    } else {
-      line += c == '\\' ? text.substr(i++, 2) : text.substr(i, 1);
-      if (c == quote) quote = 0;
-    }
-  }
-  return std::string(config::trim(line));
-}
-
-/// A cluster-wide setting is a single line.
-std::string shareable(const std::string& key, const std::string& value) {
-  if (key == "acl_file" && value.starts_with('{')) return on_one_line(value, "%");
-  // In MySQL, `#` may begin a comment too.
-  return key.ends_with("_query") && value.find('#') == std::string::npos ? on_one_line(value, "--") : value;
-}
-
 class ExportPlanner {
  public:
   ExportPlanner(config::emqx5::TranslatedExport translated, config::Loaded running)
@@ -80,7 +54,7 @@ class ExportPlanner {
 
   admin::Emqx5Settings run() {
     take_messages();
-    for (const auto& [key, value] : wanted_values()) take_value(key, shareable(key, value));
+    for (const auto& [key, value] : wanted_values()) take_value(key, config::shareable(key, value));
     if (!node_local_.empty()) {
       result_.unapplied.push_back(
           fmt::format("settings: skipped, give each node EMQX's data directory or configure these keys: {}",

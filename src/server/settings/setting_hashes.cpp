@@ -91,9 +91,10 @@ std::string without_acl_comments(std::string_view text) {
 
 std::optional<std::uint64_t> acl_file_hash(const std::string& path) {
   if (path.empty()) return std::nullopt;
-  if (!access::is_acl_path(path)) return one_way_hash(without_acl_comments(path));
+  if (path == "none" || path.starts_with('{')) return one_way_hash(without_acl_comments(path));
   std::ifstream file(path, std::ios::binary);
-  const std::string rules = without_acl_comments(std::string{std::istreambuf_iterator<char>(file), {}});
+  const std::string rules = without_acl_comments(
+      node::from_inline_acl(path).value_or(std::string{std::istreambuf_iterator<char>(file), {}}));
   if (rules == without_acl_comments(access::default_acl())) return std::nullopt;
   return one_way_hash(rules);
 }

@@ -2,13 +2,16 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 #include "access/client_attributes.hpp"
 #include "config/schema/schema.hpp"
+#include "rule/catalog/emqx5.hpp"
 #include "url/url.hpp"
 
 namespace meshmq::server {
@@ -74,17 +77,34 @@ config::Values pin_idle_forwards(const Advice& row, const EarlierData& data) {
   return {{std::string(row.key), fmt::format("{}", fmt::join(ids, ","))}};
 }
 
+/// Up to 0.3, a connector with one of these members was left out, with its rules.
+std::set<std::string> skipped_connectors(const EarlierData& data) {
+  static const RE2 member(
+      R"(: (?:connectors|bridges)\.(\w+)\.([^.]+)\.)"
+      R"((?:allow_auto_topic_creation|health_check_topic|ssl\.middlebox_comp_mode|application_name):)");
+  std::set<std::string> ids;
+  for (const std::string& warning : data.warnings) {
+    if (std::string type, name; RE2::PartialMatch(warning, member, &type, &name))
+      ids.insert(rule::emqx5::object_id(type, name));
+  }
+  return ids;
+}
+
 /// Version 0.1 read no EMQX 5 files, so whoever adds them wants their rules.
 config::Values pin_skipped_rules(const Advice& row, const EarlierData& data) {
   config::Values pins;
   if (data.version < version_0_2) return pins;
   const Release release(data.version);
+  const auto was_skipped = [ids = skipped_connectors(data)](const std::string& id) {
+    return ids.contains(id);
+  };
   for (const config::Setting& setting : data.translated) {
     if (!config::matches("rule.*.sql", setting.key)) continue;
     const std::string_view level = config::name_in("rule.*", setting.key);
     const auto found = data.definitions.rules.find(url::decode(level).value_or(""));
     if (found != data.definitions.rules.end() && found->second.enabled &&
-        !release.can_run(found->second, data.definitions))
+        (!release.can_run(found->second, data.definitions) ||
+         std::ranges::any_of(data.definitions.resources_of(found->second), was_skipped)))
       pins.emplace(config::instance_of(row.key, level), row.value);
   }
   return pins;
@@ -143,6 +163,10 @@ constexpr Advice advice_rows[] = {
     {.key = "exhook.rule_and_bridge_messages",
      .value = "on",
      .otherwise = "hook servers do not see the messages of rules and bridges",
+     .recommended = true},
+    {.key = "auth.revocation",
+     .value = "enforce",
+     .otherwise = "clients and subscriptions outlast the change that forbids them",
      .recommended = true},
     {.key = "management.publish_sender",
      .value = "http_api",

@@ -18,6 +18,7 @@ struct EarlierData {
   Version version;
   const rule::Catalog& definitions;
   std::span<const config::Setting> translated;  ///< from an EMQX 5 configuration
+  std::span<const std::string> warnings{};      ///< of that translation
 };
 
 struct Advice {

@@ -4,6 +4,7 @@
 
 #include "access/client_attributes.hpp"
 #include "config/schema/schema.hpp"
+#include "node/access/inline_acl.hpp"
 
 namespace meshmq::server {
 
@@ -15,10 +16,16 @@ bool is_text_after_0_2(const config::Setting& setting) {
   return setting.key.starts_with("auth.") && setting.value.find("${cert_pem}") != std::string::npos;
 }
 
+bool is_text_after_0_3(const config::Setting& setting) {
+  if (setting.key == "acl_file") return setting.value.starts_with(node::inline_acl_prefix);
+  if (setting.key.ends_with(".pubkey")) return setting.value.find("\\n") != std::string::npos;
+  return setting.key.ends_with("acl_order") && setting.value.find("-mnesia") != std::string::npos;
+}
+
 /// The earlier release reads neither our defaults nor the pins, and ignores the same foreign keys.
 bool is_read_after_downgrade(const config::Setting& setting) {
   return !config::is_default_origin(setting.origin) && setting.origin != config::pin_origin &&
-         config::find_key(setting.key) != nullptr;
+         setting.key != config::Saved::acl_copy_key && config::find_key(setting.key) != nullptr;
 }
 
 }  // namespace
@@ -33,7 +40,8 @@ std::vector<std::string> downgrade_obstacles(Version target, const config::Merge
   };
   for (const auto& [key, setting] : settings.settings) {
     if (!is_read_after_downgrade(setting)) continue;
-    if (!release.accepts(key, setting.value) || (target < version_0_3 && is_text_after_0_2(setting)))
+    if (!release.accepts(key, setting.value) || is_text_after_0_3(setting) ||
+        (target < version_0_3 && is_text_after_0_2(setting)))
       report(setting.origin, {(release.knows_key(key) ? "this value of " : "the key ") + key});
   }
   for (const auto& [id, one] : stored.definitions.resources) report("resource " + id, release.lacks(one));

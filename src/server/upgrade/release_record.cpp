@@ -69,7 +69,8 @@ std::string examine_store(const config::Request& request, const config::Config& 
   if (!version) return readable ? fmt::format("unknown {}\n", stored.version_hash) : "";
   const config::Layers layers = config::read_layers(request);
   return fmt::format("{} {}\n{}", format_version(*version), stored.version_hash,
-                     config::format_pins(pins_for({*version, stored.definitions, layers.emqx5.settings})));
+                     config::format_pins(pins_for(
+                         {*version, stored.definitions, layers.emqx5.settings, layers.file.warnings})));
 }
 
 void log_upgrade(const Upgrade& upgrade, Logger log) {

@@ -1,52 +1,39 @@
 #pragma once
 // Backends of src/access, joined to the chain of the control thread.
 
-#include <memory>
-#include <utility>
+#include <set>
+#include <string>
 
-#include "access/backends.hpp"
-#include "access/client_attributes.hpp"
 #include "config/contract/config.hpp"
-#include "net/io/clock.hpp"
 #include "node/access/access_admin.hpp"
 #include "server/wiring/control_shell.hpp"
 #include "server/wiring/work_pool.hpp"
 
 namespace meshmq::server {
 
-inline Result<void> set_client_attributes(const config::Config& config, ControlShell& shell, Logger log) {
-  const auto attributes = access::make_initial_attributes(
-      config.access.attributes, config.node.rules.variables, log, config.access.attributes_prefer_sql);
-  if (!attributes) return tl::unexpected<Error>(attributes.error());
-  shell.event([&](node::Control& control) { control.access().chain().set_initial_attributes(*attributes); });
-  return {};
-}
+/// Thread rule: the control thread.
+class AuthBackends {
+ public:
+  AuthBackends(boost::asio::io_context& io, ControlShell& shell, WorkPool& pool, node::AccessAdmin& access,
+               Logger log);
 
-/// Backends that the options ask for join the chain; the first that cannot be made is the error.
-inline Result<void> add_auth_backends(boost::asio::io_context& io, const config::Config& config,
-                                      ControlShell& shell, WorkPool& pool, Logger log) {
-  const auto answer = [&shell](node::AuthQuestionId id, const node::AuthAnswer& said) {
-    shell.event([&](node::Control& control) {
-      control.access().chain().backend_answered(id, said, net::read_clock());
-    });
-  };
-  const auto offload = [&pool, answer](node::AuthQuestionId id, std::function<node::AuthAnswer()> work) {
-    const auto said = std::make_shared<node::AuthAnswer>();
-    pool.run([said, work = std::move(work)] { *said = work(); }, [said, id, answer] { answer(id, *said); });
-  };
-  if (auto set = set_client_attributes(config, shell, log); !set) return set;
-  shell.event([&](node::Control& control) { control.access().chain().set_offload(offload); });
-  const auto slots = access::backend_slots(config.access);
-  if (!slots) return tl::unexpected<Error>(slots.error());
-  for (const access::BackendSlot& slot : *slots) {
-    const access::BackendSettings settings(config.access, slot.name);
-    auto backend = slot.make({io, settings, answer, log});
-    if (!backend) return tl::unexpected<Error>(std::move(backend.error()));
-    if (!*backend) continue;
-    const auto on_error = settings.text("on_error") == "ignore" ? node::OnError::ignore : node::OnError::deny;
-    shell.event([&](node::Control& control) { control.access().add_backend(std::move(*backend), on_error); });
-  }
-  return {};
-}
+  /// Gives the suspended chain the backends of `config`. Those without a key among `changed` stay, with their
+  /// connections and caches. Returns whether an ACL source is affected. After an error, the chain is
+  /// unchanged.
+  Result<bool> configure(const config::Config& config, const std::set<std::string>& changed);
+  /// The same for the backend of the hook servers, which may be nullptr.
+  bool replace_hooks(std::unique_ptr<node::AuthBackend> backend);
+
+ private:
+  using Made = std::vector<std::pair<std::unique_ptr<node::AuthBackend>, node::OnError>>;
+  bool install(const std::vector<std::string>& kept, Made made);
+  void answer(node::AuthQuestionId id, const node::AuthAnswer& said);
+
+  boost::asio::io_context& io_;
+  ControlShell& shell_;
+  node::AccessAdmin& access_;
+  const Logger log_;
+  std::vector<std::string> names_;  ///< in the default order, without the hook servers
+};
 
 }  // namespace meshmq::server

@@ -44,50 +44,67 @@ bool publishes_messages(const rule::Catalog& catalog) {
 
 }  // namespace
 
-Result<void> HookWiring::start(const config::Config& config, admin::Context& context) {
-  context_ = &context;
-  if (config.hooks.servers.empty()) return {};
-  const exhook::BrokerInfo broker{config.node.name, std::string(context.host.version()),
-                                  config.discovery.cluster, context.started.mono};
-  thread_.emplace(broker,
-                  HookThread::Outputs{std::bind_front(&HookWiring::post_reply, this),
-                                      std::bind_front(&HookWiring::post_status, this)},
-                  log_);
+Result<void> HookWiring::configure(const config::Config& config, const std::set<std::string>& changed) {
+  if (!thread_ && config.hooks.servers.empty()) return {};
+  std::vector<HookThread::Wanted> wanted;
   for (const config::HookServer& server : config.hooks.servers) {
     auto target = hook_target(server, config.node.broker);
     if (!target) return tl::unexpected<Error>(std::move(target.error()));
-    thread_->add(server, *std::move(target));
-    context.hook_servers.push_back({.settings = server});
+    const auto concerns_it = [&](const std::string& key) {
+      if (!key.starts_with("exhook.server.")) return key.starts_with("exhook.");
+      return admin::setting_group(key) == "exhook.server." + server.name && !key.ends_with(".order");
+    };
+    wanted.push_back({server, *std::move(target), std::ranges::any_of(changed, concerns_it)});
   }
-  const access::AclFile acl = read_acl(config.access.acl_file);
+  const access::AclFile acl = read_acl(effective_acl(config.access));
   if (const std::string warning = acl.rules ? unreachable_hook(config, *acl.rules) : ""; !warning.empty())
     log_.warning("{}", warning);
-  attach_workers(broker);
-  add_backend(broker);
+  if (!thread_) return start_thread(config, std::move(wanted));
+  thread_->configure(std::move(wanted));
+  ++configurations_;
+  return {};
+}
+
+Result<void> HookWiring::start_thread(const config::Config& config, std::vector<HookThread::Wanted> wanted) {
+  broker_ = {config.node.name, std::string(context_->host.version()), config.discovery.cluster,
+             context_->started.mono};
+  thread_.emplace(broker_,
+                  HookThread::Outputs{std::bind_front(&HookWiring::post_reply, this),
+                                      std::bind_front(&HookWiring::post_status, this),
+                                      std::bind_front(&HookWiring::post_loaded, this)},
+                  log_);
+
+  for (const HookThread::Wanted& server : wanted)
+    context_->hook_servers.push_back({.settings = server.settings});
+  thread_->configure(std::move(wanted));
+  ++configurations_;
+  attach_workers();
   return thread_->start();
 }
 
-void HookWiring::attach_workers(const exhook::BrokerInfo& broker) {
+void HookWiring::attach_workers() {
   for (net::WorkerThread* worker : workers_) {
-    worker->post([thread = &*thread_, broker, status = context_->hook_servers](net::WorkerScope& scope) {
-      scope.worker().hooks().attach(broker, std::bind_front(&HookThread::submit, thread));
-      scope.worker().hooks().set_status(status);
-    });
+    worker->post(
+        [thread = &*thread_, broker = broker_, status = context_->hook_servers](net::WorkerScope& scope) {
+          scope.worker().hooks().attach(broker, std::bind_front(&HookThread::submit, thread));
+          scope.worker().hooks().set_status(status);
+        });
   }
   await_orders(workers_);
 }
 
-void HookWiring::add_backend(const exhook::BrokerInfo& broker) {
+std::unique_ptr<node::AuthBackend> HookWiring::make_backend() {
+  if (context_->hook_servers.empty()) return nullptr;
   const auto send = [this](exhook::Job job) { thread_->submit({control_requester, {std::move(job)}}); };
-  shell_.event([&](node::Control& control) {
-    node::AccessAdmin& access = control.access();
-    access.chain().add(
-        std::make_unique<node::HookBackend>(broker, context_->hook_servers, access.config(), send));
-  });
+  return std::make_unique<node::HookBackend>(broker_, context_->hook_servers,
+                                             context_->control.access().config(), send);
 }
 
-bool HookWiring::is_loading() const {
-  return !std::ranges::all_of(context_->hook_servers, &exhook::ServerStatus::is_known);
+void HookWiring::post_loaded(std::uint64_t configuration) {
+  boost::asio::post(io_, [this, configuration] {
+    loaded_ = configuration;
+    if (!is_loading()) on_loaded();
+  });
 }
 
 void HookWiring::stop() {
@@ -138,12 +155,19 @@ void HookWiring::take_status(exhook::Status status) {
   constexpr exhook::Hook authorize = exhook::Hook::client_authorize;
   const bool begins_to_authorize =
       node::may_have_hook(status, authorize) && !node::may_have_hook(context_->hook_servers, authorize);
-  if (begins_to_authorize)
+  if (begins_to_authorize && !is_loading())
     log_.warning(
         "a hook server has added client.authorize: it applies to connected clients when they reconnect");
-  context_->hook_servers = std::move(status);
+  const exhook::Status former = std::exchange(context_->hook_servers, std::move(status));
   shell_.routine([&](node::Control& control) {
     warn_of_bypass(control);
+    for (const exhook::ServerStatus& old : former) {
+      const auto is_same = [&](const exhook::ServerStatus& one) {
+        return one.settings.name == old.settings.name;
+      };
+      if (std::ranges::none_of(context_->hook_servers, is_same))
+        control.alarms().set("exhook/" + old.settings.name, {}, net::read_clock());
+    }
     for (const exhook::ServerStatus& server : context_->hook_servers) {
       const std::string& name = server.settings.name;
       control.alarms().set(

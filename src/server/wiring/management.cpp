@@ -118,7 +118,8 @@ admin::Defaults Management::defaults_of(const config::Config& config) const {
           .user = {from.default_user, from.default_password},
           .anonymous_access = config::anonymous_access(config),
           .remote_management = std::ranges::any_of(http_listeners_, is_remote),
-          .zone_names = config.zone_names};
+          .zone_names = config.zone_names,
+          .hides_v4_from_exporter = from.hides_v4_from_exporter};
 }
 
 Result<void> Management::read_secret(const std::function<void(const std::string&)>& say) {

@@ -32,9 +32,10 @@
 #include "server/disk/node_store.hpp"
 #include "server/settings/component_settings.hpp"
 #include "server/settings/conf_keeper.hpp"
+#include "server/settings/configuration.hpp"
 #include "server/settings/exported_settings.hpp"
 #include "server/settings/listener_setup.hpp"
-#include "server/wiring/auth_backends.hpp"
+#include "server/wiring/access_wiring.hpp"
 #include "server/wiring/await_orders.hpp"
 #include "server/wiring/bootstrap.hpp"
 #include "server/wiring/call_audit.hpp"
@@ -92,7 +93,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
         bridge_(io_, {.node = config_.node.name, .tick_time = config_.mesh.net_ticktime}, log_),
         workers_(make_workers()),
         worker_pointers_(pointers()),
-        acl_(config_.access.acl_file, log_),
+        acl_(config_.access, log_),
         pool_(io_, config_.node.workers),
         host_(worker_pointers_, log, records, acl_, pool_),
         shell_(io_, worker_pointers_, pool_,
@@ -116,6 +117,10 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   ~Impl() override { stop_threads(); }
 
   Result<void> start();
+  Error with_source(Error error) const {
+    error.message = with_origin(error.message, conf_.running(), conf_.current());
+    return error;
+  }
   std::string run() {
     shell_.run_loop(host_.control_steps());
     return control_->alarms().message("changes_lost");
@@ -158,6 +163,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   Result<void> write_ports() const;
 
   void reconfigure(const RuntimeConfig::Applied& applied);
+  void change_listeners();
   void take_cluster_settings();
   admin::Author author_of(const SettingChange& change) const;
   void handle(std::vector<node::ToControl>& batch);
@@ -211,7 +217,8 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   ServiceManager service_{io_, [this] { return turns(); }, log_};
   Duration handover_wait_ = config_.node.handover_wait;  ///< can change at run time
   RuntimeConfig conf_;
-  PinExchange pins_{config_, conf_, shell_, host_, worker_pointers_, log_};
+  PinExchange pins_{config_, conf_, shell_, worker_pointers_, log_};
+  std::unique_ptr<AccessWiring> access_;
   DriftSource drift_{config_, conf_.running(), acl_};
   BackupDirectory backups_{
       config_.data_dir, config_.management.import_bytes_max,
@@ -220,6 +227,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   TicketKeyExchange tickets_{config_, net::read_clock()};
   std::ptrdiff_t links_ = 0;   ///< open control links
   bool clients_wait_ = false;  ///< for the end of a quarantine
+  bool listening_ = false;
   MemoryMeter memory_;
 };
 
@@ -258,8 +266,7 @@ Result<void> NodeProcess::Impl::start() {
     if (auto started = worker->start(worker_pointers_); !started) return started;
   }
   if (auto started = start_control(); !started) return started;
-  if (auto added = add_auth_backends(io_, config_, shell_, pool_, log_); !added) return added;
-  if (auto started = hooks_.start(config_, *context_); !started) return started;
+  if (auto started = access_->start(); !started) return started;
   // The API answers from here on, and reports that the node is not ready yet.
   if (auto started = management_.start(options_.say, options_.settings.dashboard_named); !started)
     return started;
@@ -270,6 +277,7 @@ Result<void> NodeProcess::Impl::start() {
   shell_.end_turn_soon();
   // Stored sessions and all nodes' routes are loaded before the first client connects.
   while (!control_->ready() && !is_damaged() && !stopping_) io_.run_one();
+  take_cluster_settings();
   while (hooks_.is_loading() && !stopping_) io_.run_one();
   if (auto done = bootstrap(io_, config_, *context_, shell_, log_, stopping_); !done) return done;
   if (stopping_) return {};
@@ -340,12 +348,16 @@ Result<void> NodeProcess::Impl::start_control() {
       *context_, [this](const std::function<void()>& run) { shell_.event([&](node::Control&) { run(); }); });
   host_.attach(management_);
   context_->configuration = &conf_;
+  access_ = std::make_unique<AccessWiring>(
+      AccessWiring::Parts{io_, shell_, pool_, worker_pointers_, *context_, conf_, acl_, hooks_, log_});
+  context_->access = access_.get();
   context_->backups = &backups_;
   conf_.on_change = [this](const SettingChange& change) {
     audit_setting(context_->audit, author_of(change), change, net::read_clock());
   };
   shell_.on_settings_changed = [this] { take_cluster_settings(); };
   shell_.on_operation_done = [this](node::OperationId operation, Result<void> result) {
+    access_->follow_join();
     context_->operation_done(operation, std::move(result));
   };
   shell_.on_peer_answered = [this](node::OperationId operation, const Result<std::string>& answer) {
@@ -381,7 +393,7 @@ Result<void> NodeProcess::Impl::start_discovery() {
 }
 
 Result<void> NodeProcess::Impl::start_listeners() {
-  pins_.run(*context_);
+  take_cluster_settings();
   // Workers must get the access rules before the first client connects.
   if (control_->end_of_turn(net::read_clock())) shell_.end_turn_soon();
   clients_wait_ = !control_->ready();
@@ -392,7 +404,7 @@ Result<void> NodeProcess::Impl::start_listeners() {
 void NodeProcess::Impl::open_listeners_when_ready() {
   if (!clients_wait_ || stopping_ || !control_->ready()) return;
   clients_wait_ = false;
-  pins_.run(*context_);
+  take_cluster_settings();
   auto started = open_listeners();
   if (started) started = write_ports();
   if (!started) log_.critical("{}", started.error().message);
@@ -400,17 +412,11 @@ void NodeProcess::Impl::open_listeners_when_ready() {
 
 Result<void> NodeProcess::Impl::open_listeners() {
   await_orders(worker_pointers_);
-  for (const config::Listener& listener : config_.listeners) {
-    if (pins_.has_removed(listener)) continue;
+  listening_ = true;
+  host_.set_ticket_keys(tickets_.keys());
+  for (const config::Listener& listener : conf_.current().listeners) {
+    if (auto started = host_.add_listener(listener); !started) return started;
     const std::string id = listener_id(listener);
-    std::vector<std::string> warnings;
-    auto setup = prepare_listener(listener, warnings, tickets_.keys());
-    for (const std::string& warning : warnings) log_.warning("{}", warning);
-    if (!setup) {
-      return fail(setup.error().code, fmt::format("Failed to start {} listener on {}:{}: {}", id,
-                                                  listener.host, listener.port, setup.error().message));
-    }
-    if (auto started = host_.add_listener(std::move(*setup)); !started) return started;
     options_.say(fmt::format("Start {} listener on {} successfully.", id, host_.address_of(id)));
   }
   return {};
@@ -418,42 +424,43 @@ Result<void> NodeProcess::Impl::open_listeners() {
 
 Result<void> NodeProcess::Impl::write_ports() const {
   if (options_.ports_file.empty()) return {};
-  return write_ports_file(options_.ports_file, config_, host_, management_, mesh_.port());
+  return write_ports_file(options_.ports_file, conf_.current(), host_, management_, mesh_.port());
 }
 
 // ---------------------------------------------------------------- settings that change
 
 void NodeProcess::Impl::reconfigure(const RuntimeConfig::Applied& applied) {
   const config::Config& config = applied.config;
-  shell_.event([&](node::Control& control) {
-    control.reconfigure(config.node);
-    control.integration().set_configured(config.rules, net::read_clock());
-  });
+  access_->reconfigure(applied);
+  shell_.event(
+      [&](node::Control& control) { control.integration().set_configured(config.rules, net::read_clock()); });
   sys_topics_->reconfigure(sys_intervals(config));
   os_monitor_->reconfigure(os_monitor_settings(config));
   management_.reconfigure(config);
-  host_.reconfigure(config.listeners);
+  if (config.listeners != applied.former.listeners) change_listeners();
+  host_.client_certificates().watch(conf_.running());
   context_->audit.configure(audit_settings(config));
   statsd_.reconfigure(config);
   drift_.reconfigure(config);
-  if (applied.keys.contains("mqtt.client_attrs_language")) (void)set_client_attributes(config, shell_, log_);
   handover_wait_ = config.node.handover_wait;
   if (applied.keys.contains("log.level") || applied.keys.contains("log.primary_log_level")) {
     host_.set_log_level(config.log.level);
     if (config.log.primary_level) host_.records().set_primary_level(*config.log.primary_level);
   }
-  if (!applied.keys.contains("acl_file")) return;
-  acl_.set_path(config.access.acl_file);
-  shell_.event([&](node::Control&) { (void)acl_.load(); });
+}
+
+void NodeProcess::Impl::change_listeners() {
+  (void)write_run_file(data_, conf_.current(), mesh_);
+  if (!listening_ || stopping_) return;
+  // A worker takes an unknown zone for the default one.
+  await_orders(worker_pointers_);
+  host_.reconfigure(conf_.current().listeners);
+  (void)write_ports();
 }
 
 void NodeProcess::Impl::take_cluster_settings() {
   pins_.run(*context_);
-  node::SharedSettings& settings = control_->shared_settings();
-  admin::ConfigValues values;
-  for (const std::string& key : settings.take_changed()) values.emplace_back(key, settings.value(key));
-  const admin::Audit::Acting acting(context_->audit, {});
-  conf_.cluster_changed(values);
+  access_->take_cluster_settings();
 }
 
 /// Without a local author, the change was made cluster-wide.
@@ -491,6 +498,7 @@ void NodeProcess::Impl::tick(std::chrono::microseconds late) {
   });
   open_listeners_when_ready();
   pins_.tick(*context_);
+  if (!stopping_) access_->tick(net::read_clock());
   former_.tick(*context_);
   BlockCache::trim();
 }
@@ -573,7 +581,7 @@ NodeProcess::NodeProcess(NodeOptions options, const DataDir& data, LogOutput& lo
     : impl_(std::make_unique<Impl>(std::move(options), data, log, records)) {}
 NodeProcess::~NodeProcess() = default;
 Result<void> NodeProcess::start() {
-  return impl_->start();
+  return impl_->start().map_error([this](const Error& error) { return impl_->with_source(error); });
 }
 bool NodeProcess::store_is_damaged() const {
   return impl_->is_damaged();

@@ -9,7 +9,6 @@
 #include "config/schema/schema.hpp"
 #include "net/io/clock.hpp"
 #include "node/integration/integration.hpp"
-#include "server/settings/listener_setup.hpp"
 #include "server/upgrade/advice.hpp"
 
 namespace meshmq::server {
@@ -79,7 +78,8 @@ config::Values PinExchange::offered_pins(node::Control& control) const {
   std::erase_if(pins, [](const auto& pin) { return find_advice(pin.first) == nullptr; });
   if (upgraded_from_ || !has_member_before_0_3()) return pins;
   const config::Layers layers = config::read_layers(conf_.sources());
-  pins.merge(pins_for({version_0_2, control.integration().catalog(), layers.emqx5.settings}));
+  pins.merge(
+      pins_for({version_0_2, control.integration().catalog(), layers.emqx5.settings, layers.file.warnings}));
   return pins;
 }
 
@@ -139,21 +139,12 @@ void PinExchange::take(const config::Values& offered, admin::Context& context) {
   if (const auto added = conf_.add_pins(fresh); !added)
     return log_.error("The cluster's pinned settings are not applied: {}", added.error().message);
   for (const auto& [key, value] : fresh) log_.warning("{}", describe_pin(key, value));
-  for (const config::Listener& listener : config_.listeners) {
-    if (has_removed(listener)) (void)host_.stop_listener(listener_id(listener));
-  }
 }
 
 /// A member that returns with very old data must not change a node that already had the newer behavior.
 bool PinExchange::concerns_this_node(const std::string& key) const {
   const Advice* row = find_advice(key);
   return row != nullptr && (upgraded_from_ ? upgraded_from_ <= row->pinned_up_to : !established_);
-}
-
-bool PinExchange::has_removed(const config::Listener& listener) const {
-  const std::string key = fmt::format("listener.{}.{}", listener.kind, listener.name);
-  return std::ranges::count(conf_.running().implied_listeners, key) > 0 &&
-         !conf_.desired().settings.contains(key);
 }
 
 }  // namespace meshmq::server

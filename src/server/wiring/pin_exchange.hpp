@@ -7,10 +7,10 @@
 
 #include "admin/context/context.hpp"
 #include "cluster/contract/membership.hpp"
+#include "net/loop/worker_thread.hpp"
 #include "server/settings/conf_keeper.hpp"
 #include "server/upgrade/release_record.hpp"
 #include "server/wiring/control_shell.hpp"
-#include "server/wiring/process_host.hpp"
 
 namespace meshmq::server {
 
@@ -20,17 +20,15 @@ namespace meshmq::server {
 /// Thread rule: the control thread.
 class PinExchange {
  public:
-  PinExchange(const config::Config& config, RuntimeConfig& conf, ControlShell& shell, ProcessHost& host,
+  PinExchange(const config::Config& config, RuntimeConfig& conf, ControlShell& shell,
               std::span<net::WorkerThread* const> workers, Logger log)
-      : config_(config), conf_(conf), shell_(shell), host_(host), workers_(workers), log_(log) {}
+      : config_(config), conf_(conf), shell_(shell), workers_(workers), log_(log) {}
 
   /// Takes the cluster's pins and, once the node is ready, adds its own to them.
   void run(admin::Context& context);
   void tick(admin::Context& context);
   /// Takes the image of a cluster::Membership. The core may be in the middle of an event.
   void set_membership(std::string_view image);
-  /// Whether the node was started with an implied listener that a pin has removed since.
-  bool has_removed(const config::Listener& listener) const;
 
  private:
   void follow_join(node::Control& control);
@@ -46,7 +44,6 @@ class PinExchange {
   const config::Config& config_;
   RuntimeConfig& conf_;
   ControlShell& shell_;
-  ProcessHost& host_;
   const std::span<net::WorkerThread* const> workers_;
   const Logger log_;
   const std::optional<Version> upgraded_from_ = ReleaseRecord::read(config_.data_dir).upgraded_from;

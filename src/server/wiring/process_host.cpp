@@ -48,13 +48,30 @@ std::string_view ProcessHost::version() const {
   return MESHMQ_VERSION;
 }
 
-Result<void> ProcessHost::add_listener(ListenerSetup setup) {
-  Entry entry{std::move(setup.options), std::move(setup.tls), nullptr};
-  if (auto started = start(entry); !started) {
-    return fail(started.error().code, fmt::format("Failed to start {} listener on {}: {}", entry.options.name,
-                                                  wanted_address(entry.options), started.error().message));
-  }
-  entries_.push_back(std::move(entry));
+Result<void> ProcessHost::add_listener(const config::Listener& settings) {
+  Entry entry;
+  auto opened = open(entry, settings);
+  if (!entry.options.name.empty()) entries_.push_back(std::move(entry));
+  return opened;
+}
+
+Result<void> ProcessHost::open(Entry& entry, const config::Listener& settings) {
+  const auto failed = [&](const std::string& address, const Error& error) {
+    return fail(error.code, fmt::format("Failed to start {} listener on {}: {}", listener_id(settings),
+                                        address, error.message));
+  };
+  std::vector<std::string> warnings;
+  auto setup = prepare_listener(settings, warnings, ticket_keys_);
+  for (const std::string& warning : warnings) Logger(&log_).warning("{}", warning);
+  if (!setup) return failed(fmt::format("{}:{}", settings.host, settings.port), setup.error());
+  // A free port stays the same.
+  if (!entry.options.name.empty() && entry.settings.port == settings.port)
+    setup->options.port = entry.options.port;
+  entry.options = std::move(setup->options);
+  entry.tls = std::move(setup->tls);
+  entry.settings = settings;
+  if (entry.stopped_by_operator) return {};
+  if (auto started = start(entry); !started) return failed(wanted_address(entry.options), started.error());
   return {};
 }
 
@@ -62,16 +79,37 @@ Result<void> ProcessHost::start(Entry& entry) {
   auto listener = net::Listener::start(entry.options, workers_, Logger(&log_));
   if (!listener) return tl::unexpected<Error>(std::move(listener.error()));
   entry.listener = std::move(*listener);
+  entry.stopped_by_operator = false;
   return {};
 }
 
+void ProcessHost::close_if_changed(Entry& entry, const config::Listener& settings) {
+  std::erase_if(entry.former, [](const auto& listener) { return listener->stats().connections == 0; });
+  if (!entry.listener) return;
+  entry.options.connections_max = entry.settings.connections_max = settings.connections_max;
+  entry.options.accepts_per_s_max = entry.settings.accepts_per_s_max = settings.accepts_per_s_max;
+  if (entry.settings == settings)
+    return entry.listener->set_limits(settings.connections_max, settings.accepts_per_s_max);
+  entry.options.port = entry.listener->port();
+  entry.listener->stop();
+  entry.former.push_back(std::move(entry.listener));
+}
+
+/// All close before any opens, because one may take the port of another.
 void ProcessHost::reconfigure(const std::vector<config::Listener>& listeners) {
-  for (const config::Listener& listener : listeners) {
-    Entry* entry = find(listener_id(listener));
-    if (entry == nullptr) continue;
-    entry->options.connections_max = listener.connections_max;
-    entry->options.accepts_per_s_max = listener.accepts_per_s_max;
-    if (entry->listener) entry->listener->set_limits(listener.connections_max, listener.accepts_per_s_max);
+  const auto settings_for = [&](const Entry& entry) {
+    return std::ranges::find(listeners, entry.options.name, listener_id);
+  };
+  for (Entry& entry : entries_) {
+    const auto settings = settings_for(entry);
+    settings == listeners.end() ? stop(entry) : close_if_changed(entry, *settings);
+  }
+  std::erase_if(entries_, [&](const Entry& entry) { return settings_for(entry) == listeners.end(); });
+  for (const config::Listener& settings : listeners) {
+    Entry* entry = find(listener_id(settings));
+    if (entry != nullptr && entry->listener) continue;
+    if (const auto opened = entry == nullptr ? add_listener(settings) : open(*entry, settings); !opened)
+      Logger(&log_).error("{}", opened.error().message);
   }
 }
 
@@ -105,6 +143,7 @@ std::vector<admin::ListenerInfo> ProcessHost::listeners() const {
   for (const Entry& entry : entries_) {
     if (!entry.listener) continue;
     net::ListenerStats stats = entry.listener->stats();
+    for (const auto& former : entry.former) stats.connections += former->stats().connections;
     result.push_back({.id = entry.options.name,
                       .listen_on = entry.listener->listen_on(),
                       .acceptors = entry.listener->acceptors(),
@@ -142,11 +181,13 @@ Result<void> ProcessHost::stop_listener(std::string_view id) {
   Entry* entry = find(id);
   if (entry == nullptr || !entry->listener) return fail(Errc::not_found, "no such listener");
   stop(*entry);
+  entry->stopped_by_operator = true;
   return {};
 }
 
 /// The next start takes the same port, also if it was a free one at first.
 void ProcessHost::stop(Entry& entry) {
+  for (const auto& former : std::exchange(entry.former, {})) former->end_clients();
   if (!entry.listener) return;
   entry.options.port = entry.listener->port();
   entry.listener->stop();

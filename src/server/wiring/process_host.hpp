@@ -39,7 +39,8 @@ class ProcessHost final : public admin::Host {
       : workers_(workers), log_(log), records_(records), acl_(acl), pool_(pool) {}
 
   /// Fails with `Failed to start <id> listener on <address>: <reason>`.
-  Result<void> add_listener(ListenerSetup setup);
+  Result<void> add_listener(const config::Listener& settings);
+  void set_ticket_keys(std::shared_ptr<const tls::TicketKeys> keys) { ticket_keys_ = std::move(keys); }
   /// TLS between nodes; its certificates are looked after as those of listeners.
   void add_dist_tls(std::shared_ptr<net::DistTls> tls) { dist_tls_ = std::move(tls); }
   std::shared_ptr<net::DistTls> dist_tls() const { return dist_tls_; }
@@ -48,7 +49,7 @@ class ProcessHost final : public admin::Host {
   void attach(Management& management) { management_ = &management; }
   /// Runs the tests of resources.
   void attach(sinks::Service& service) { sinks_ = &service; }
-  /// Limits that may change while a listener runs.
+  /// Opens, changes and closes listeners. Only the clients of one that is gone are disconnected.
   void reconfigure(const std::vector<config::Listener>& listeners);
   void stop_listeners();
   /// Reports the node as stopping from now on.
@@ -96,7 +97,14 @@ class ProcessHost final : public admin::Host {
     net::ListenerOptions options;
     std::shared_ptr<net::TlsListener> tls;
     std::unique_ptr<net::Listener> listener;
+    config::Listener settings{};
+    bool stopped_by_operator = false;
+    /// Closed by a change of settings, but they still have clients.
+    std::vector<std::unique_ptr<net::Listener>> former{};
   };
+  /// Stops accepting, unless only limits differ.
+  static void close_if_changed(Entry& entry, const config::Listener& settings);
+  Result<void> open(Entry& entry, const config::Listener& settings);
   Result<void> start(Entry& entry);
   static void stop(Entry& entry);
   Entry* find(std::string_view id);
@@ -112,6 +120,7 @@ class ProcessHost final : public admin::Host {
   AclSource& acl_;
   WorkPool& pool_;
   std::vector<Entry> entries_;
+  std::shared_ptr<const tls::TicketKeys> ticket_keys_;
   std::shared_ptr<net::DistTls> dist_tls_;
   ClientCertificates client_certificates_;
   Management* management_ = nullptr;

@@ -241,7 +241,7 @@ class Emqx5(SettingsTest):
             return "token" in api.raw("POST", "/api/v4/auth", body, credentials=False).body
 
         self.assertEqual([login("own-password-1"), login("public")], [True, False])
-        for method, path in (("GET", "/api/v5/gateways"), ("POST", "/api/v5/exhooks")):
+        for method, path in (("GET", "/api/v5/gateways"), ("POST", "/api/v5/plugins/install")):
             answer = api.raw(method, path, credentials=False)
             self.assertEqual((answer.status, answer.json["code"]), (501, "NOT_IMPLEMENTED"))
             self.assertIn("/api/v4", answer.json["message"])

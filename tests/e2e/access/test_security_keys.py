@@ -342,12 +342,32 @@ def with_token(**claims):
     return lambda e: e.connack(username="j", password=jwt(**claims))
 
 
+def acl_copy(rules):
+    return "base64:" + base64.b64encode(f"/missing\n{rules}".encode()).decode()
+
+
+def outcome_of_revocation(endpoint):
+    endpoint.node.client("revoked").subscribe("revoked")
+    endpoint.node.ctl("acl", "add", "clientid", "revoked", "revoked", "sub", "deny")
+    endpoint.node.wait_text("no longer allows")
+    return re.search(r"(This node has|Removed) \d+ connected", endpoint.node.log())[1]
+
+
 def publishes_after_change(endpoint):
     return endpoint.after_change(lambda e: e.publish("t", username="bob"))
 
 
 NODE_ROWS = [
     *access_rows(""),
+    Row("enable_acl_file", "off", lambda e: e.publish("secret/t"), DENIED, OK),
+    Row("cluster.acl_copy", acl_copy("{allow, all}."), lambda e: e.publish("t"), DENIED, OK,
+        {"acl_file": "/missing", "cluster.acl_copy": acl_copy("{deny, all}.")}),
+    Row("auth.revocation", "enforce", outcome_of_revocation, "This node has", "Removed"),
+    *(row for key in ("enable", "precondition") for row in (
+        Row(f"auth.http.{key}", "false", as_user("unwanted"), DENIED, OK, LOGIN),
+        Row(f"auth.jwt.{key}", "false", with_token(exp=1), DENIED, OK))),
+    Row("auth.mnesia.precondition", "false", Endpoint.connack, BAD_PASSWORD, OK,
+        {"auth.mnesia.require_password": "on"}),
     Row("acl_file", "/dev/null", lambda e: e.publish("secret/t"), DENIED, OK),
     Row("auth.user.*.{username,password}", {"auth.user.2.username": "eve", "auth.user.2.password": "x"},
         as_user("eve"), OK, BAD_PASSWORD),

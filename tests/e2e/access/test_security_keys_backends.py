@@ -55,6 +55,8 @@ def database_rows(kind, *own):
     rows = [
         Row(kind.server_key, "127.0.0.1:1", connack, OK, UNAVAILABLE),
         Row("on_error", "ignore", connack, UNAVAILABLE, DENIED, nobody_there),
+        Row("enable", "false", connack, OK, DENIED),
+        Row("precondition", "false", connack, OK, DENIED),
         Row("ssl", "on", connack, OK, UNAVAILABLE),
         *tls_rows(connack, over_tls(kind), over_tls(kind, "127.0.0.1")),
     ]

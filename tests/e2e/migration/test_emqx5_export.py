@@ -191,15 +191,15 @@ class Settings(ExportTest):
         self.load(node, export_files(config, **ANN), "--env", '{"settings":false}')
         node.login("ann", "ann")
 
-    def test_a_backend_needs_a_restart_and_listeners_are_named(self):
+    def test_a_backend_applies_at_once_and_listeners_are_named(self):
         node = self.started()
         service = WebService(node.host, lambda request: (204, ""))
         service.start()
         self.addCleanup(service.stop)
         config = f'authentication = [{{mechanism = password_based, backend = http, url = "http://127.0.0.1:{PORT}"}}]'
         text = self.load(node, export_files(config + "\nlisteners.tcp.more.bind = 1884"), code=1)
-        self.assert_mentions(text, "until each node is restarted", "listener.tcp.more")
-        self.assertEqual(node.connack("ann", "x"), NOT_AUTHORIZED)
+        self.assert_mentions(text, "listener.tcp.more")
+        node.login("ann", "x")
         node.stop()
         node.start()
         node.login("ann", "x")

@@ -259,6 +259,14 @@ class Emqx5Files(DeploymentTest):
         (node.directory / "data/release").write_text("version = 0.2.0\n")
         node.start().wait_text("ignored, because migration.emqx_multi_tenancy = ignore")
 
+    def test_the_rule_of_a_connector_with_a_newer_member(self):
+        node = self.with_file(JWT + """
+            connectors.kafka_producer.k {bootstrap_hosts = "127.0.0.1:1", allow_auto_topic_creation = false}
+            actions.kafka_producer.a {connector = k, parameters.topic = raw}
+            rule_engine.rules.r {sql = "SELECT * FROM \\"t\\"", actions = ["kafka_producer:a"]}""")
+        written_by("0.3.0", node).start()
+        self.assertEqual([one["enabled"] for one in ctl_json(node, "rules", "list")], [False])
+
     def test_skipped_rules(self):
         rule = 'rule_engine.rules.%s {sql = "SELECT %s(payload) AS p FROM \\"t\\"", actions = [{function = console}]}\n'
         node = self.with_file(JWT + rule % ("newer", "spb_decode") + rule % ("older", "json_decode"))

@@ -509,6 +509,9 @@ void Connecting::configure(Session& session, Channel& channel, const mqtt::Conne
   channel.version = packet.version;
   session.clean_start = packet.clean_start;
   session.bridge = packet.bridge;
+  session.anonymous = !channel.auth || channel.auth->admission->anonymous;
+  session.password_changed = session.needs_reauthorization = false;
+  session.has_plain_rights = authorization_of(channel) == nullptr && channel.peer->cn.empty();
   session.username = packet.username.value_or("");
   session.keepalive_s = keep_alive(config, packet);
   channel.keepalive_ms = std::uint32_t{session.keepalive_s} * 10 * config.keepalive_percent;

@@ -86,17 +86,6 @@ bool acl_allows_reading(World& world, const Session& session, std::string_view t
          world.access.may_inherit(*world.channels.find(session.conn), topic, qos);
 }
 
-void revoke_subscription(World& world, Session& session, const std::string& filter) {
-  world.journal.unsubscribe(session, filter);
-  if (!topic::is_shared(filter)) {
-    if (world.subscriptions.unsubscribe(session, filter) == SubscriptionTable::Unsubscribed::was_last)
-      world.node.router.unroute(filter);
-    return;
-  }
-  if (const auto weight = world.groups.leave(session, filter)) world.node.router.share(filter, *weight);
-  if (topic::is_exclusive(filter)) world.node.exclusive.release(session.client_id, filter);
-}
-
 /// A group's message goes to another member.
 void revoke_message(World& world, Session& session, const Outgoing& outgoing, Now now) {
   if (!outgoing.group || outgoing.qos == mqtt::QoS::at_most_once)
@@ -171,7 +160,8 @@ Resumption resumption_of(World& world, const Channel& channel, std::string_view 
   if (session == nullptr || !channel.zone->reauthorize_sessions) return Resumption::keep;
   if (has_other_mountpoint(*session, channel, mountpoint_of(channel, client_id, username)))
     return Resumption::discard;
-  if (session->username.view() != username || session->zone->zone_name != channel.zone->zone_name ||
+  if (session->needs_reauthorization || session->username.view() != username ||
+      session->zone->zone_name != channel.zone->zone_name ||
       (filters_deliveries(*session) && !needs_delivery_filter(channel)))
     return Resumption::reauthorize;
   // Rules may name addresses. The same user must not lose subscriptions because a backend is failing, or
@@ -203,6 +193,17 @@ bool may_inherit_message(World& world, Session& session, const Outgoing& outgoin
   if (outgoing.group) return world.groups.contains(session, outgoing.group->text());
   Outgoing copy = outgoing;
   return world.dispatcher.reconsider(session, copy);
+}
+
+void revoke_subscription(World& world, Session& session, const std::string& filter) {
+  world.journal.unsubscribe(session, filter);
+  if (!topic::is_shared(filter)) {
+    if (world.subscriptions.unsubscribe(session, filter) == SubscriptionTable::Unsubscribed::was_last)
+      world.node.router.unroute(filter);
+    return;
+  }
+  if (const auto weight = world.groups.leave(session, filter)) world.node.router.share(filter, *weight);
+  if (topic::is_exclusive(filter)) world.node.exclusive.release(session.client_id, filter);
 }
 
 void reauthorize(World& world, Channel& channel, Resumption resumption, Now now) {

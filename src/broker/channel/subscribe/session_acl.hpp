@@ -28,6 +28,8 @@ Resumption resumption_of(World& world, const Channel& channel, std::string_view 
 /// The session's filters as ACL rules see them: without group and mountpoint.
 std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mountpoint);
 
+/// `filter` is as the session stores it.
+void revoke_subscription(World& world, Session& session, const std::string& filter);
 /// Removes from the channel's session what its client may not have. Called before anything is sent to it.
 void reauthorize(World& world, Channel& channel, Resumption resumption, Now now);
 

@@ -1,0 +1,46 @@
+#pragma once
+// Checks a worker's clients and subscriptions against the current access policy.
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/cursor.hpp"
+#include "broker/access_findings.hpp"
+#include "broker/channel/connect/closing.hpp"
+
+namespace meshmq::broker {
+
+/// A pass over all sessions, which also splits a large one into slices. Thread rule: the owner of the World.
+class AccessReview {
+ public:
+  AccessReview(World& world, Closing& closing, ReviewOptions options)
+      : world_(world), closing_(closing), options_(std::move(options)) {}
+
+  /// True: the pass is complete.
+  bool advance(Budget& budget, Now now);
+  const AccessFindings& findings() const { return findings_; }
+
+ private:
+  const Config& current_zone(const Session& session) const;
+  /// Empty if the client would get the same connection again.
+  std::string_view objection_to(const Channel& channel) const;
+  void check_login(Session& session, Now now);
+  /// False: the session needs another slice.
+  bool check_subscriptions(Session& session, Budget& budget, Now now);
+  /// Nothing: it cannot be decided here.
+  std::optional<bool> allows(Channel& channel, std::string_view stored, mqtt::QoS qos);
+  void check_subscription(Channel& channel, std::string_view stored, mqtt::QoS qos);
+  void note(const Session& session, std::string_view what);
+
+  World& world_;
+  Closing& closing_;
+  const ReviewOptions options_;
+  AccessFindings findings_;
+  std::string next_;
+  std::string begun_;  ///< the client ID to which the two counts belong
+  std::size_t ordinary_left_ = 0;
+  std::size_t shared_left_ = 0;
+};
+
+}  // namespace meshmq::broker
