@@ -102,6 +102,10 @@ export async function callV5<T = null>(
   return JSON.parse(text || "null");
 }
 
+/** A route that only /api/v5/meshmq has. */
+export const callOwn = <T = null>(method: string, target: string, body?: unknown) =>
+  callV5<T>(method, `meshmq/${target}`, { body });
+
 function envelope<T>(text: string): { code?: number; message?: string; data?: T; meta?: Meta } | null {
   try {
     return JSON.parse(text);

@@ -37,6 +37,14 @@ export interface components {
             peerhost?: string;
             zone?: string;
         };
+        AccessFindings: {
+            node: string;
+            clients: number;
+            subscriptions: number;
+            unchecked: number;
+            examples: string[];
+            error: string;
+        };
         AccessForget: {
             username?: string;
             clientid?: string;
@@ -65,6 +73,9 @@ export interface components {
             acl_nomatch: string;
             auth_order: string[];
             acl_order: string[];
+        };
+        AclFile: {
+            rules: string;
         };
         AclList: {
             clientid?: string;
@@ -265,6 +276,15 @@ export interface components {
             editable: boolean;
             pending?: string;
             overrides?: string;
+        };
+        ConfigLiveChanges: {
+            changes: unknown;
+        };
+        ConfigTest: {
+            group: string;
+            changes: unknown;
+            username?: string;
+            password?: string;
         };
         DataImport: {
             imported: {

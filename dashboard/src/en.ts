@@ -1,5 +1,6 @@
 import { enDrops } from "./en_drops";
 import { enParams } from "./en_params";
+import { enPolicy } from "./en_policy";
 import { enQueues } from "./en_queues";
 import { enTap } from "./en_tap";
 
@@ -615,6 +616,7 @@ export const en = {
 
   ...enDrops,
   ...enParams,
+  ...enPolicy,
   ...enQueues,
   ...enTap,
   "params.defaults": "An empty field uses its default",

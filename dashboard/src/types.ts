@@ -47,7 +47,10 @@ export type Administrator = Narrow<"Administrator", { role: Role }>;
 export type Application = Narrow<"Application", { role: Role | "publisher" }>;
 export type Token = Narrow<"Token", { role: Role }>;
 
-export type ConfigChange = Narrow<"ConfigChange", { result: "changed" | "restart" | "refused" | "later" }>;
+export type ConfigChange = Narrow<
+  "ConfigChange",
+  { result: "changed" | "restart" | "refused" | "later" | "overridden" }
+>;
 export type Shedding = Narrow<"Shedding", { state: "off" | "running" | "done" }>;
 export type TopicMetrics = Narrow<"TopicMetrics", { metrics: Record<string, number> }>;
 export type TraceRow = Narrow<"Trace", { status: "waiting" | "running" | "stopped" }>;
@@ -60,6 +63,7 @@ export type Explanation = Narrow<
 
 /** A backend's result for a client. */
 export type Says = "allow" | "deny" | "unknown" | "failed";
+export type AccessFindings = Schemas["AccessFindings"];
 export type AccessZone = Narrow<"AccessZone", { acl_nomatch: "allow" | "deny" }>;
 export type AccessBackend = Narrow<"AccessBackend", { state: "up" | "down"; on_error: "deny" | "ignore" }>;
 export type AccessChain = Narrow<"AccessChain", { zones: AccessZone[]; backends: AccessBackend[] }>;

@@ -2,6 +2,7 @@ import type { en } from "./en";
 
 import { zhDrops } from "./zh_drops";
 import { zhParams } from "./zh_params";
+import { zhPolicy } from "./zh_policy";
 import { zhQueues } from "./zh_queues";
 import { zhTap } from "./zh_tap";
 
@@ -601,6 +602,7 @@ export const zh: Record<keyof typeof en, string> = {
 
   ...zhDrops,
   ...zhParams,
+  ...zhPolicy,
   ...zhQueues,
   ...zhTap,
   "params.defaults": "留空则使用默认值",

@@ -28,7 +28,8 @@ export const zhIntegration: Record<string, string> = {
   "Inserts a document for each result.": "为每条结果插入一个文档。",
   "The name of the replica set, if the servers form one.": "副本集的名称（若服务器组成副本集）。",
   "The database that defines the user.": "定义该用户的数据库。",
-  "Find the servers in DNS, as for a mongodb+srv:// address.": "通过 DNS 查找服务器，与 mongodb+srv:// 地址相同。",
+  "Find the servers in DNS, as for a mongodb+srv:// address.":
+    "通过 DNS 查找服务器，与 mongodb+srv:// 地址相同。",
   "How many members must have a document before it counts as written.": "文档写入多少个成员后才算写入成功。",
   "Store the results of mongo_date() as dates instead of text.": "将 mongo_date() 的结果存为日期而非文本。",
   "Do not read the values of placeholders as Extended JSON, except $date.":

@@ -34,6 +34,7 @@ export const zhSettings: Record<string, string> = {
     "尝试加载钩子服务器的间隔，无论如何设置都不超过 1s；false：放弃启动时不可用的服务器",
   "Above 0, hook servers are queried before the other backends, unless auth_order or acl_order names exhook":
     "大于 0 时，先于其他后端查询钩子服务器，除非 auth_order 或 acl_order 中列出了 exhook",
+  "Zone whose settings apply where this zone has none": "本区域未设置的项沿用该区域的设置",
   "Address of the hook server: `http://host:port`, or `https://host:port` for TLS":
     "钩子服务器的地址：`http://host:port`，使用 TLS 时为 `https://host:port`",
   "Call this hook server": "调用此钩子服务器",
@@ -572,6 +573,17 @@ export const zhSettings: Record<string, string> = {
     "使用 EMQX 5 配置时，即使 MeshMQ 的配置项已指定 1883 和 8083 上的监听器（如镜像中），etc/certs 中的证书也会打开 8883 和 8084 端口",
   "Evaluate rules that came with the login first, and acl_file where acl_order lists `file`":
     "先匹配登录时返回的规则，并在 acl_order 中 `file` 所在的位置匹配 acl_file",
+  "Open this listener; disabling it disconnects its clients": "打开此监听器；禁用会断开其客户端",
+  "Use this backend if it is configured": "若已配置此后端，则使用它",
+  "Expression that selects the clients that this backend authenticates, such as `regex_match(clientid, '^meter-')`":
+    "用于选择由此后端认证哪些客户端的表达式，例如 `regex_match(clientid, '^meter-')`",
+  "Answer requests of EMQX's exporter for /api/v4 with 404, so that it reads the more complete /api/v5":
+    "对 EMQX exporter 的 /api/v4 请求返回 404，使其读取更完整的 /api/v5",
+  "Evaluate the rules of acl_file": "应用 acl_file 中的规则",
+  "Copy of the cluster-wide acl_file for nodes that lack the file; the nodes maintain it":
+    "集群级 acl_file 的副本，供缺少该文件的节点使用；由节点自动维护",
+  "What happens to clients and subscriptions that a change no longer allows. report: they stay until `auth revoke`; enforce: they are removed":
+    "如何处理变更后不再被允许的客户端和订阅。report：保留至执行 `auth revoke`；enforce：将其移除",
   "Apply the ACL to the will of a superuser": "对超级用户的遗嘱消息也应用 ACL",
   "Maximum number of rules in one ACL list of the built-in database": "内置数据库中一个 ACL 列表的最大规则数",
   "Decode auth.jwt.secret from Base64": "对 auth.jwt.secret 进行 Base64 解码",

@@ -21,6 +21,8 @@ import {
 import { useViewer } from "../session";
 import type { AccessBackend, AccessChain, AccessZone } from "../types";
 import { Trial } from "./access_trial";
+import { GroupList } from "./policy/group_list";
+import { Review } from "./policy/review";
 
 const KEY = ["access"];
 const POLL_MS = 2000;
@@ -155,6 +157,7 @@ export function Access() {
       {data.meta.unanswered && (
         <Note tone="warn">{t("common.unanswered", { nodes: data.meta.unanswered.join(", ") })}</Note>
       )}
+      <Review />
       <div className="card stack">
         <div className="fields">
           <Select
@@ -190,6 +193,8 @@ export function Access() {
             />
           ))}
       </div>
+      <GroupList family="backend" />
+      <GroupList family="hook" />
       {!viewer && <Trial key={zone.name} zone={zone.name} />}
     </Page>
   );

@@ -6,6 +6,7 @@ import { useNodeNames } from "../live";
 import { ActButton, ConfirmButton, Name, Page, Refresh, Tag, useAct } from "../parts/basics";
 import { DataTable } from "../parts/table";
 import type { Listener } from "../types";
+import { GroupList } from "./policy/group_list";
 
 export function ListenersOf({ node }: { node: string }) {
   const t = useText();
@@ -98,13 +99,14 @@ export function Listeners() {
   const t = useText();
   const nodes = useNodeNames();
   return (
-    <Page title={t("nav.listeners")} aside={<Refresh keys={[["listeners"]]} />}>
+    <Page title={t("nav.listeners")} aside={<Refresh keys={[["listeners"], ["configs"]]} />}>
       {nodes.map((node) => (
         <section key={node} className="stack" style={{ gap: 8 }}>
           <h2 className="card-title mono">{node}</h2>
           <ListenersOf node={node} />
         </section>
       ))}
+      <GroupList family="listener" />
     </Page>
   );
 }

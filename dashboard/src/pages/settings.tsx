@@ -73,7 +73,16 @@ function ValueInput({
   );
 }
 
-const tones = { changed: "good", restart: "warn", later: "warn", refused: "bad" } as const;
+const tones = {
+  changed: "good",
+  restart: "warn",
+  later: "warn",
+  overridden: "warn",
+  refused: "bad",
+} as const;
+
+const toneOf = ({ result, message }: ConfigChange) =>
+  result === "changed" && message.includes("warning: ") ? "warn" : tones[result];
 
 function Edit({ row, onChanged, close }: { row: ConfigRow; onChanged: () => void; close: () => void }) {
   const t = useText();
@@ -94,7 +103,7 @@ function Edit({ row, onChanged, close }: { row: ConfigRow; onChanged: () => void
     await act(submit, "");
     onChanged();
     setOutcomes(all);
-    if (all.length === 0 || all.some((one) => one.result !== "changed")) return;
+    if (all.length === 0 || all.some((one) => toneOf(one) !== "good")) return;
     tellDone(t("common.done"), t("common.close"));
     close();
   };
@@ -118,7 +127,7 @@ function Edit({ row, onChanged, close }: { row: ConfigRow; onChanged: () => void
         onChange={(event) => setEverywhere(event.currentTarget.checked)}
       />
       {outcomes.map((one) => (
-        <Note key={`${one.node} ${one.key}`} tone={tones[one.result]}>
+        <Note key={`${one.node} ${one.key}`} tone={toneOf(one)}>
           {one.node}: {serverText(one.message || one.result)}
         </Note>
       ))}

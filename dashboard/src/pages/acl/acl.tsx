@@ -4,16 +4,21 @@ import { Tabs } from "@mantine/core";
 import { useText } from "../../i18n";
 import { Note, Page, Refresh } from "../../parts/basics";
 import { useHistoryState } from "../../parts/history_state";
+import { useViewer } from "../../session";
+import { Review } from "../policy/review";
+import { AclFile } from "./acl_file";
 import { ACL_KEYS, SCOPES } from "./common";
 import { OrderedLists } from "./ordered_lists";
 import { SingleRules } from "./single_rules";
 
 export function Acl() {
   const t = useText();
+  const viewer = useViewer();
   const [tab, setTab] = useHistoryState<string | null>("acl.tab", "clientid");
   return (
     <Page title={t("nav.acl")} aside={<Refresh keys={ACL_KEYS} />}>
       <Note>{t("acl.order")}</Note>
+      <Review />
       <Tabs value={tab} onChange={setTab} keepMounted={false}>
         <Tabs.List mb="md">
           {SCOPES.map((scope) => (
@@ -21,7 +26,11 @@ export function Acl() {
               {t(`acl.${scope}`)}
             </Tabs.Tab>
           ))}
+          {!viewer && <Tabs.Tab value="file">{t("policy.file")}</Tabs.Tab>}
         </Tabs.List>
+        <Tabs.Panel value="file">
+          <AclFile />
+        </Tabs.Panel>
         {SCOPES.map((scope) => (
           <Tabs.Panel key={scope} value={scope}>
             <div className="stack">

@@ -10,7 +10,9 @@ import type { Column } from "../../parts/table";
 /** As in the API's paths, in the order of evaluation. */
 export const SCOPES = ["clientid", "username", "$all"] as const;
 export type Scope = (typeof SCOPES)[number];
-export const ACL_KEYS = SCOPES.flatMap((scope) => [[`acl/${scope}`], [`acl_lists/${scope}`]]);
+export const ACL_KEYS = SCOPES.flatMap((scope) => [[`acl/${scope}`], [`acl_lists/${scope}`]]).concat([
+  ["review"],
+]);
 
 interface Subject {
   clientid?: string;
