@@ -398,7 +398,11 @@ void SessionReplication::write_rows(Now now) {
 void SessionReplication::review(Now now) {
   review_due_ = false;
   reviewed_at_ = now.mono;
-  streams_.choose(candidates(), now);
+  std::vector<std::string> nodes = candidates();
+  std::stable_partition(nodes.begin(), nodes.end(), [this](const std::string& node) {
+    return has_room(node) || streams_.complete_replica(node) == 0;
+  });
+  streams_.choose(std::move(nodes), now);
   partitions_.review(now);
   end_holding_back(now);
   if (context_.changed) report();
@@ -420,7 +424,10 @@ std::vector<std::string> SessionReplication::candidates() const {
   std::vector<std::string> nodes = context_.cluster.lasting();
   std::erase_if(nodes, [this](const std::string& node) {
     const replica_wire::Report* report = replica_reports_.report_of(node);
-    return !context_.supports_replicas(node) || (report != nullptr && !report->has_room);
+    // A node without room keeps its replica as the last choice, since StoreLimit then bounds the backlog.
+    const bool keeps = streams_.complete_replica(node) != 0 &&
+                       context_.cluster.has_feature(node, cluster::wire::feature_free_space);
+    return !context_.supports_replicas(node) || (report != nullptr && !report->has_room && !keeps);
   });
   std::rotate(nodes.begin(), std::upper_bound(nodes.begin(), nodes.end(), context_.config.name), nodes.end());
   prefer_other_racks(nodes, context_.cluster);
