@@ -159,6 +159,7 @@ meshmq_e2e_test(durability/late_wills)
 meshmq_e2e_test(durability/queue_surplus)
 meshmq_e2e_test(durability/segments threads)
 meshmq_e2e_test(durability/session_zones)
+meshmq_e2e_test(durability/short_disks)
 meshmq_e2e_test(durability/store_costs)
 meshmq_e2e_test(durability/wills_at_stop)
 

@@ -49,7 +49,8 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       surplus_limit(
           config,
           [this] {
-            return SurplusLimit::Usage{journal.message_bytes(), journal.disk().free_bytes(), memory.mark()};
+            return SurplusLimit::Usage{journal.message_bytes(), journal.disk().free_bytes(), memory.mark(),
+                                       journal.repeated_bytes()};
           },
           [this](TrimSurplus request) { tell_workers(ports, config.workers, request); }),
       restoring(config, ports, cluster, durable, sessions.shutdown_snapshots(), journal, copies, quarantine,

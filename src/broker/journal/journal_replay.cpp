@@ -172,7 +172,7 @@ bool JournalReplay::load_message(RowNumber row, ByteReader& r) {
   if (!message) return false;
   if (ungiven_.size() == ungiven_max || receivers_.size() >= ungiven_max) give_messages();
   // Each delivery of a retained message has a row of its own.
-  const bool may_repeat = !replica_ && SharedMessages::is_large(**message);
+  const bool may_repeat = SharedMessages::is_large(**message);
   ungiven_.push_back({row, may_repeat ? shared_.intern(*message) : *message});
   for (; !receivers.at_end(); ++ungiven_.back().receivers) {
     JournalReceiver receiver;

@@ -17,7 +17,7 @@ MB = 1 << 20
 UNLIMITED = {"zone.external.max_mqueue_len": 0}
 
 
-class SmallDisk(SceneTest):
+class Volumes(SceneTest):
     def start(self, *megabytes, settings=None):
         """A cluster with a volume of each size, and an offline device on its first node."""
         nodes = [self.scene.node(settings=settings) for _ in megabytes]
@@ -78,6 +78,15 @@ class SmallDisk(SceneTest):
             while shutil.disk_usage(node.data).free > leave:
                 filler.write(bytes(MB))
 
+    def resume(self, node, client_id):
+        def connect():
+            with contextlib.suppress(MqttError):  # refused while its queue is being promoted
+                return node.client(client_id, clean=False)
+
+        return eventually(connect, "the session", 180)
+
+
+class SmallDisk(Volumes):
     def queue_is_drained(self, *megabytes):
         node = self.start(*megabytes)[0]
         node.ctl("queues", "create", "jobs", "jobs/#")
@@ -150,12 +159,7 @@ class SmallDisk(SceneTest):
             subprocess.run(["mount", "-o", "remount,size=900m", node.data], check=True)
         wait_no_alarm(primary, ALARM)
         primary.kill()
-
-        def resume():
-            with contextlib.suppress(MqttError):  # refused while its queue is being promoted
-                return others[0].client("backend", clean=False)
-
-        self.expect_messages(eventually(resume, "the session", 180), count)
+        self.expect_messages(self.resume(others[0], "backend"), count)
 
 
 if __name__ == "__main__":

@@ -31,11 +31,17 @@ std::size_t JournalStore::size() const {
   return std::accumulate(sizes_.begin(), sizes_.end(), std::size_t{0});
 }
 
+std::uint64_t JournalStore::repeated_bytes() const {
+  // Garbage from before the start is not part of message_bytes_.
+  return std::min<std::uint64_t>(repeated_.bytes(), message_bytes_);
+}
+
 // ---------------------------------------------------------------- start and shutdown
 
 bool JournalStore::load(std::string_view key, std::string_view value) {
   const bool read = replay_->load(key, value);
   readable_ = readable_ && read;
+  if (read) repeated_.add(key, value);
   return read;
 }
 
@@ -144,7 +150,9 @@ void JournalStore::note_stop() {
 // ---------------------------------------------------------------- changes
 
 void JournalStore::erase(RowKind kind, broker::RowNumber row) {
-  writer_.erase(StoreArea::journal, row_key(kind, row));
+  const std::string key = row_key(kind, row);
+  repeated_.remove(key);
+  writer_.erase(StoreArea::journal, key);
 }
 
 /// One portion at a time: an interrupted move or deletion can leave millions.
@@ -178,6 +186,7 @@ void JournalStore::handle(JournalChanges& m, Now now) {
   Batch batch{m.worker, changes.number, now.mono};
   const std::uint64_t before = writer_.last();
   for (broker::JournalBatch::Row& row : changes.rows) {
+    row.value ? repeated_.add(row.key, *row.value) : repeated_.remove(row.key);
     row.value ? writer_.write(StoreArea::journal, row.key, std::move(*row.value))
               : writer_.erase(StoreArea::journal, row.key);
   }

@@ -18,6 +18,7 @@
 #include "node/contract/control_part.hpp"
 #include "node/sessions/sessions.hpp"
 #include "node/sessions/store/journal_reads.hpp"
+#include "node/sessions/store/repeated_messages.hpp"
 #include "node/tables/disk_watch.hpp"
 
 namespace meshmq::node {
@@ -72,6 +73,8 @@ class JournalStore final : public ControlPart, private StorePort {
   void note_stop();
   std::size_t size() const;
   std::size_t message_bytes() const { return message_bytes_; }
+  /// The part of message_bytes() that takes no disk space.
+  std::uint64_t repeated_bytes() const;
   std::uint64_t spared_messages() const { return spared_; }
   std::uint64_t delayed_reads() const { return delayed_reads_; }
   /// Ids that were erased early: see DedupLimits::stored_ids.
@@ -121,6 +124,7 @@ class JournalStore final : public ControlPart, private StorePort {
   std::map<std::uint64_t, std::pair<std::uint16_t, std::function<void(Now)>>> barriers_;
   std::uint64_t last_barrier_ = 0;
   std::size_t message_bytes_ = 0;
+  RepeatedMessages repeated_;
   std::uint64_t spared_ = 0;
   std::uint64_t delayed_reads_ = 0;
   TimePoint last_message_at_{};

@@ -53,7 +53,7 @@ StoreLimit::Pressure StoreLimit::pressure() const {
   };
   for (const auto& [node, space] : space_.of_peers()) {
     // Nothing is evicted for the sake of a replica, so the surplus counts.
-    Pressure there = disk_pressure(node, space, journal_.message_bytes());
+    Pressure there = disk_pressure(node, space, journal_.message_bytes() - journal_.repeated_bytes());
     if (there.level != Level::room && std::ranges::count(replica_nodes(), node) != 0)
       consider(std::move(there));
   }

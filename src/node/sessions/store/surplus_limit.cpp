@@ -21,7 +21,7 @@ SurplusLimit::Excess SurplusLimit::excess() const {
   if (const std::uint64_t bytes = store_excess(); bytes != 0) return {bytes, broker::Shortage::store};
   const Usage usage = usage_();
   // Compaction and a failover each need about as much space again. An eviction also adds to the free space.
-  if (const std::uint64_t bytes = amount_above(usage.queued_bytes, usage.free_bytes / 2) / 2; bytes != 0)
+  if (const std::uint64_t bytes = amount_above(usage.disk_bytes(), usage.free_bytes / 2) / 2; bytes != 0)
     return {bytes, broker::Shortage::disk};
   const std::uint64_t messages = amount_above(surplus_.messages, usage.memory_mark / memory_per_message);
   if (usage.memory_mark == 0 || messages == 0) return {};
@@ -29,7 +29,7 @@ SurplusLimit::Excess SurplusLimit::excess() const {
 }
 
 std::uint64_t SurplusLimit::unevictable_bytes() const {
-  return std::min(usage_().queued_bytes, unevictable_.value_or(UINT64_MAX));
+  return std::min(usage_().disk_bytes(), unevictable_.value_or(UINT64_MAX));
 }
 
 void SurplusLimit::handle(const SurplusGrew& m, Now) {

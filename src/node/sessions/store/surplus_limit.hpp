@@ -20,6 +20,9 @@ class SurplusLimit final : public ControlPart {
     std::uint64_t queued_bytes = 0;
     std::uint64_t free_bytes = UINT64_MAX;  ///< of the disk
     std::uint64_t memory_mark = 0;          ///< 0: unknown
+    std::uint64_t repeated_bytes = 0;       ///< queued, but stored only once
+
+    std::uint64_t disk_bytes() const { return queued_bytes - repeated_bytes; }
   };
   /// Paged-out messages are indexed in memory: one is allowed for this many bytes of node.memory_mark.
   static constexpr std::uint64_t memory_per_message = 256;
@@ -30,7 +33,7 @@ class SurplusLimit final : public ControlPart {
 
   /// The queues reach 90 % of node.session_store_max even without their surplus.
   bool is_exhausted() const { return exhausted_; }
-  /// The queued bytes that eviction cannot free. It is current while they exceed half of the free space.
+  /// The stored bytes that eviction cannot free. It is current while they exceed half of the free space.
   std::uint64_t unevictable_bytes() const;
   void handle(const SurplusGrew& m, Now now);
   void handle(const SurplusTrimmed& m, Now now);
