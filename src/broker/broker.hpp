@@ -117,7 +117,7 @@ class Broker {
   bool has_work() const;
   /// Keep-alive, session expiry, will delay, retries. Call at least every Config::tick_interval.
   void tick(Now now);
-  /// Applies new settings, which must have the same number of zones. Connections keep the zone limits that
+  /// Applies new settings, in which zones keep their numbers. Connections keep the zone limits that
   /// they started with, and sessions those of their last connection; what Config marks "node" applies at
   /// once.
   void reconfigure(const Config& config);

@@ -61,6 +61,7 @@ class Cluster {
   void join(OperationId operation, const std::string& node, Now now) {
     joining_.join(operation, node, Joining::Proof::demanded, now);
   }
+  void check_joining_nodes(Joining::Objection objection) { joining_.objection = std::move(objection); }
   void leave(OperationId operation, Now now) { joining_.leave(operation, now); }
   void force_leave(OperationId operation, const std::string& node, Now now);
   /// Merges the nodes that cluster.autoheal = off keeps separate, and returns their names.

@@ -173,6 +173,11 @@ void Control::set_copy_of(std::string original) {
 bool Control::is_copy() const {
   return !parts_->opening.copy_notice().empty();
 }
+void Control::refuse_older_nodes(std::function<std::string()> reason) {
+  parts_->cluster.check_joining_nodes([why = std::move(reason)](std::uint64_t features) {
+    return (features & cluster::wire::feature_free_space) == 0 ? why() : std::string();
+  });
+}
 void Control::reconfigure(const Config& config) {
   parts_->config = config;
   parts_->cluster.reconfigure(cluster_settings(config, 0));

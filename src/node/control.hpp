@@ -96,8 +96,10 @@ class Control {
   /// See Opening::set_copy_of().
   void set_copy_of(std::string original);
   bool is_copy() const;
+  /// While `reason` returns a text, no node of version 0.3 or earlier can join.
+  void refuse_older_nodes(std::function<std::string()> reason);
   /// Applies new settings and passes them to the workers. Settings that need a restart must be unchanged:
-  /// names, the numbers of workers and zones, and what is stored where.
+  /// names, the number of workers, and what is stored where.
   void reconfigure(const Config& config);
 
   // --- parts that operators query and change

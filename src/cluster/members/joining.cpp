@@ -195,6 +195,10 @@ void Joining::accept(const std::string& node, Now now) {
   World& w = world_;
   if (w.shutting_down) return w.send(node, wire::JoinRefuse{"it is shutting down"});
   if (undecided()) return w.send(node, wire::JoinRefuse{"it is joining " + join_->node + " itself"});
+  if (const std::string reason = objection(w.peer(node).features); !reason.empty()) {
+    w.log.warning("Refused to let node {} join: {}", node, reason);
+    return w.send(node, wire::JoinRefuse{reason});
+  }
   // A member of another cluster has left this one, even if we were not told.
   if (!w.membership.is_member(node) || w.peer(node).cluster != w.membership.id()) {
     w.log.info("Node {} is joining the cluster", node);

@@ -2,6 +2,7 @@
 // Operator commands that change the membership: join, leave, force-leave.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -23,6 +24,10 @@ class Joining {
 
   Joining(World& world, Links& links, Members& members, const Contact& contact)
       : world_(world), links_(links), members_(members), contact_(contact) {}
+
+  /// Why a node with these features must not join; empty: it may.
+  using Objection = std::function<std::string(std::uint64_t features)>;
+  Objection objection = [](std::uint64_t) { return std::string(); };
 
   void join(OperationId operation, const std::string& node, Proof proof, Now now);
   void leave(OperationId operation, Now now);

@@ -8,6 +8,7 @@
 #include "broker/clients.hpp"
 #include "net/io/clock.hpp"
 #include "node/worker.hpp"
+#include "server/upgrade/downgrade.hpp"
 #include "server/wiring/await_orders.hpp"
 #include "server/wiring/group_probe.hpp"
 
@@ -19,9 +20,21 @@ namespace {
 constexpr Duration policy_retry = std::chrono::seconds(2);
 constexpr Duration other_settings_retry = std::chrono::seconds(30);
 
+/// Version 0.3 skips a cluster-wide setting that it cannot read, and would serve clients without it.
+std::string policy_unknown_to_0_3(const node::SharedSettings& shared) {
+  config::Merged policy;
+  for (const auto& [key, value] : shared.all()) {
+    if (is_access_key(key)) policy.settings[key] = {key, value, "the cluster's access policy"};
+  }
+  const std::vector<std::string> obstacles = downgrade_obstacles(version_0_3, policy, {});
+  return obstacles.empty() ? std::string() : obstacles.front() + "; upgrade the joining node first";
+}
+
 }  // namespace
 
 AccessWiring::AccessWiring(const Parts& parts) : parts_(parts) {
+  node::Control& control = parts_.context.control;
+  control.refuse_older_nodes([&control] { return policy_unknown_to_0_3(control.shared_settings()); });
   parts_.hooks.attach(parts_.context);
   parts_.hooks.on_loaded = [this] {
     if (backends_.replace_hooks(parts_.hooks.make_backend())) sources_changed_ = true;

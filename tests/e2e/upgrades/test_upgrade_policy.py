@@ -28,6 +28,15 @@ class Policy(MixedCluster):
         old.wait_text("cluster.acl_copy = ")
         self.switch(old, EARLIER)
 
+    def test_an_older_node_cannot_join_under_rules_that_it_cannot_read(self):
+        new, old = self.scene.node().start(), self.scene.node()
+        old.programs = EARLIER
+        new.ctl("conf", "acl", "set", "{deny, all}.")
+        self.assertIn("acl_file", str(old.start().ctl("cluster", "join", new.name, code=1)))
+        new.ctl("conf", "unset", "acl_file", "--cluster")
+        old.ctl("cluster", "join", new.name)
+        wait_running([new, old])
+
 
 if __name__ == "__main__":
     main()
