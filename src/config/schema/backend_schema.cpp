@@ -146,8 +146,10 @@ constexpr Key backend_table[] = {
                 "of form "
                 "data",
                 backend_setting}),
-    {"auth.http.{auth_req,super_req,acl_req}.body", Type::text, at_once, "",
-     "JSON object with placeholders that this request sends instead of its `params`", backend_setting},
+    secret_key(
+        {"auth.http.{auth_req,super_req,acl_req}.body", Type::text, at_once, "",
+         "JSON object with placeholders that this request sends instead of its `params`", backend_setting},
+        Secrecy::sensitive),
     {"auth.http.response_format",
      Type::word,
      at_once,
