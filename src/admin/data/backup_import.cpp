@@ -49,6 +49,7 @@ class Import final : public RowImport {
 
   void write(const std::string& section, const ParsedRow& row, Now now) override {
     now_ = now;
+    if (section == "queues") return import_queues(context_, json::array(1, row.value), now, report_);
     if (const auto it = definitions_.find(section); it != definitions_.end())
       return it->value().get_array().push_back(row.value);
     passed_over_ = false;
@@ -68,7 +69,6 @@ class Import final : public RowImport {
   ImportReport finish(Now now) override {
     now_ = now;
     take_superusers();
-    import_queues(context_, definitions_.at("queues").get_array(), now_, report_);
     import_definitions(context_, definitions_, now_, report_);
     for (const char* name : import_sections) note_unlisted(name);
     for (const char* name : unsupported_sections) note_unsupported(name);
@@ -313,10 +313,8 @@ class Import final : public RowImport {
   Now now_{};
   std::map<std::string, Tally> tallies_;
   /// Written together at the end, because they refer to each other.
-  json::object definitions_{{"resources", json::array()},
-                            {"shared_actions", json::array()},
-                            {"rules", json::array()},
-                            {"queues", json::array()}};
+  json::object definitions_{
+      {"resources", json::array()}, {"shared_actions", json::array()}, {"rules", json::array()}};
   ImportReport report_;
   bool ours_ = false;
   bool damaged_ = false;  ///< by 4.2.0 to 4.2.10: passwords that are no text
