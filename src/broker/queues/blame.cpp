@@ -18,13 +18,15 @@ Blame blame(const DeclaredQueue& queue, Attempts& attempts, LeaseOutcome outcome
   using enum LeaseOutcome;
   if (outcome == unsent) --attempts.deliveries;
   if (outcome < lost) return {};
+  const bool is_clean = outcome == left || outcome == left_alone;
+  if (is_clean && attempts.deliveries <= clean_returns_max + attempts.failures) return {};
   const bool is_last =
       queue.deliveries_max != 0 && attempts.failures + std::uint64_t{1} >= queue.deliveries_max;
   const bool had_company = outcome == lost || outcome == left;
-  // Most connections end for a deployment or a fault of their own.
-  if ((had_company || outcome == left_alone) && !attempts.excused) {
+  // Most connections break for a fault of their own.
+  if (outcome == lost && !attempts.excused) {
     attempts.excused = true;
-    attempts.suspect = attempts.suspect || (outcome == lost && is_last);
+    attempts.suspect = attempts.suspect || is_last;
     return {};
   }
   const bool was_suspect = attempts.suspect;

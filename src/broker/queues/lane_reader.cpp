@@ -44,6 +44,7 @@ std::optional<LaneReader::Taken> LaneReader::next(TimePoint due_by, Now now) {
     session_.queue->end_parking();
   ParkedKeys* keys = find_parked_keys();
   if (keys == nullptr) return next_queued(nullptr, now);
+  keys->sweep(now.mono, [this](const ParkedKeys::Entry& entry) { return size_of(entry); });
   std::optional<Taken> taken;
   if (std::exchange(keys->fetched_last, false)) taken = next_queued(keys, now);
   if (!taken) taken = next_fetched(*keys, now);

@@ -185,7 +185,12 @@ LeaseNumber Leases::choose(ConsumerId id, const Consumer& consumer, TimePoint no
   if (consumer.suspects < consumer.suspects_max)
     number = std::min({number, first_lease_of(ready_.suspects), first_lease_of(consumer.ready.suspects)});
   const bool may_isolate = consumer.isolation_at <= now && (consumer.leases == 0 || draining_for_ == 0);
-  return may_isolate ? std::min(number, first_lease_of(to_isolate_)) : number;
+  if (!may_isolate || number <= first_lease_of(to_isolate_)) return number;
+  // The last consumer with room stays open to other messages. With a credit of 1, isolation wastes no room.
+  const bool is_reserved =
+      with_room_.size() == 1 && consumer.credit > 1 &&
+      std::ranges::any_of(consumers_, [](const auto& one) { return one.second.isolated != 0; });
+  return is_reserved ? number : first_lease_of(to_isolate_);
 }
 
 void Leases::grant(ConsumerId id, Item& item, LeaseNumber number) {

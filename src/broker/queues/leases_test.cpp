@@ -93,6 +93,29 @@ TEST_F(LeaseTest, SuspectsComeOneByOneAmongOtherMessages) {
   EXPECT_EQ(granted(), "2>1 3>1 ");
 }
 
+TEST_F(LeaseTest, CleanDisconnectsMakeNoSuspects) {
+  queue.deliveries_max = 1;
+  add("aaa");
+  for (int deployment = 0; deployment <= 10; ++deployment) {
+    leases.set_credit(1, 9);
+    ASSERT_EQ(granted(), "1>1 2>1 3>1 ");
+    leases.remove_consumer(1, left);
+  }
+}
+
+TEST_F(LeaseTest, IsolationLeavesAConsumerForOtherMessages) {
+  queue.deliveries_max = 1;
+  leases.set_credit(1, 9);
+  add("aaa");
+  granted();
+  leases.remove_consumer(1, lost);
+  leases.set_credit(2, 9);
+  leases.set_credit(3, 9);
+  EXPECT_EQ(granted(), "1>2 ");
+  add("aa");
+  EXPECT_EQ(granted(), "4>3 5>3 ");
+}
+
 TEST_F(LeaseTest, AConsumerStopsTakingWhatItCannotReceive) {
   leases.set_credit(1, 1);
   leases.set_credit(2, 0);

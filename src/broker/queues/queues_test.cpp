@@ -189,6 +189,36 @@ TEST_F(DeclaredQueues, LimitsPurgesAndRetentionReachParkedMessages) {
   EXPECT_EQ(rows(RowKind::message), 0);
 }
 
+TEST_F(DeclaredQueues, RetentionReachesParkedMessagesBehindAYoungerOneAndIsNeverEarly) {
+  declare({{"redispatch_interval", "60s"}, {"data_retention_period", "5s"}});
+  TestClient& client = consumer("c");
+  for (const char* job : {"a", "b"}) {
+    fill(job);
+    got(client);
+    reject(client, *job);
+    wait(800);
+  }
+  client.unsubscribes("$queue/jobs");
+  wait(3800);
+  fill("c");
+  EXPECT_GE(stats().parked.messages, 1U);
+  wait(1000);
+  EXPECT_EQ(stats().dropped, 2U);
+  EXPECT_EQ(content(), "c");
+}
+
+TEST_F(DeclaredQueues, PoisonWhoseWorkersLeaveCleanlyDiesAfterItsAllowance) {
+  declare({{"max_deliveries", "2"}});
+  fill("x");
+  for (int round = 0; round < 12; ++round) {
+    TestClient& client = consumer("c" + std::to_string(round));
+    wait(500);
+    ASSERT_NE(got(client), "");
+    client.sends(mqtt::Disconnect{});
+  }
+  EXPECT_EQ(content("jobs.dead"), "x:disconnected");
+}
+
 TEST_F(DeclaredQueues, PoisonDiesWithinItsLimitAndTakesNoJobOfAnotherQueueAlong) {
   declare({{"max_deliveries", "3"}});
   fill("xa");
@@ -202,7 +232,7 @@ TEST_F(DeclaredQueues, PoisonDiesWithinItsLimitAndTakesNoJobOfAnotherQueueAlong)
       const std::string payloads = got(client);
       if (payloads.find('x') != std::string::npos) {
         ++crashes;
-        client.sends(mqtt::Disconnect{});
+        client.sends(mqtt::Disconnect{.reason = mqtt::ReasonCode::unspecified_error});
       }
       for (const char job : {'a', 'b'}) {
         if (!client.closed() && payloads.find(job) != std::string::npos) ack(client, job);

@@ -228,7 +228,20 @@ bool ServedQueue::evict(Now now) {
   return evicted;
 }
 
+bool ServedQueue::drop_outdated_parked(Now now) {
+  if (queue_.retention == Duration(0) || !lane_.has_parked_rows() || lane_.reader().is_frozen()) return false;
+  MessageQueue& stored = *session_.queue;
+  const RowNumber row = stored.parked_index()->first_row();
+  if (Duration(now.wall - stored.parked_keys()->created_by(row)) < queue_.retention) return false;
+  world_.journal.discard(session_, {*stored.take_paged(row)}, true);
+  count_discard(world_.metrics, Discard::expired);
+  ++totals_.dropped;
+  ++unreported_outdated_;
+  return true;
+}
+
 bool ServedQueue::drop_one(Now now) {
+  if (drop_outdated_parked(now)) return true;
   const bool overflows = exceeds_limits(0);
   const bool drops_oldest = overflows && queue_.overflow == QueueOverflow::drop_oldest;
   // A QoS 0 message cannot be refused.

@@ -73,6 +73,7 @@ class ServedQueue {
   /// These return false if there is nothing more to do for now.
   bool load(Now now);
   bool drop_one(Now now);
+  bool drop_outdated_parked(Now now);
   bool lease_one(Now now);
   bool hand_over_one(Now now);
 

@@ -78,6 +78,23 @@ void ParkedKeys::resume_all() {
   for (auto& [id, key] : keys_) schedule(id, key, {});
 }
 
+void ParkedKeys::sweep(TimePoint now, const SizeOf& size_of) {
+  constexpr Duration interval{100};
+  constexpr std::size_t keys_per_sweep = 256;
+  if (now < sweep_at_) return;
+  sweep_at_ = now + interval;
+  auto it = due_.lower_bound(std::max(swept_, {now + Duration(1), 0}));
+  for (std::size_t left = keys_per_sweep; left != 0 && it != due_.end(); --left) {
+    const OrderingKey id = it++->second;
+    Key& key = keys_.at(id);
+    const std::size_t before = key.size();
+    while (key.size() != 0 && !size_of(key.entries[key.first])) pop(key);
+    if (key.size() == before) continue;
+    if (key.size() == 0 || key.entries[key.first].attempts.failures == 0) schedule(id, key, now);
+  }
+  swept_ = it == due_.end() ? decltype(swept_)() : *it;
+}
+
 std::deque<ParkedKeys::Fetch> ParkedKeys::plan(TimePoint by, PageSize size, const SizeOf& size_of) {
   constexpr std::size_t quota_growth = 16;
   const std::size_t share = std::max(size.messages / keys_.size(), quota_growth);
@@ -125,13 +142,26 @@ void ParkedKeys::describe(OrderingKey key, ParkedKey shown) {
 
 void ParkedKeys::note_age(RowNumber row, WallMillis created_at) {
   const auto later = ages_.upper_bound(row);
+  if (later == ages_.begin()) return (void)ages_.emplace_hint(later, row, Age{created_at, created_at});
+  auto& [sampled_row, sample] = *std::prev(later);
+  const WallMillis newest = std::max(sample.newest, created_at);
   // Samples thin out, so that a long backlog has few.
-  if (later == ages_.begin() ||
-      created_at - std::prev(later)->second > 1000 + (created_at - ages_.begin()->second) / 256)
-    ages_.emplace_hint(later, row, created_at);
+  if (row != sampled_row &&
+      created_at - sample.first > 1000 + (created_at - ages_.begin()->second.first) / 256)
+    ages_.emplace_hint(later, row, Age{created_at, newest});
+  else
+    sample.newest = newest;
 }
 
 WallMillis ParkedKeys::created_at(RowNumber first_row) {
+  return age_of(first_row).first;
+}
+
+WallMillis ParkedKeys::created_by(RowNumber first_row) {
+  return age_of(first_row).newest;
+}
+
+const ParkedKeys::Age& ParkedKeys::age_of(RowNumber first_row) {
   while (ages_.size() > 1 && std::next(ages_.begin())->first <= first_row) ages_.erase(ages_.begin());
   return ages_.begin()->second;
 }

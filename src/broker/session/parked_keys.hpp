@@ -53,6 +53,8 @@ class ParkedKeys : public std::enable_shared_from_this<ParkedKeys> {
   void resume(OrderingKey key);
   void resume_all();
   void forget(Where where);
+  /// Ends the delay of keys whose failed messages no longer exist. It checks a few keys at a time.
+  void sweep(TimePoint now, const SizeOf& size_of);
 
   bool is_due(TimePoint by) const { return !due_.empty() && due_.begin()->first <= by; }
   /// The next messages of the keys that are due. A key gets more each time, until it fails again.
@@ -65,6 +67,8 @@ class ParkedKeys : public std::enable_shared_from_this<ParkedKeys> {
   void note_age(RowNumber row, WallMillis created_at);
   /// Roughly when the first of the parked rows was created.
   WallMillis created_at(RowNumber first_row);
+  /// The same, but never too early.
+  WallMillis created_by(RowNumber first_row);
   ParkedSummary summary(std::size_t on_disk) const;
 
   // --- for LaneReader
@@ -83,6 +87,13 @@ class ParkedKeys : public std::enable_shared_from_this<ParkedKeys> {
     std::size_t size() const { return entries.size() - first; }
   };
 
+  /// Of the rows up to the next sample.
+  struct Age {
+    WallMillis first = 0;
+    WallMillis newest = 0;
+  };
+
+  const Age& age_of(RowNumber first_row);
   void schedule(OrderingKey id, Key& key, TimePoint at);
   void pop(Key& key);
   void erase(OrderingKey id);
@@ -90,7 +101,9 @@ class ParkedKeys : public std::enable_shared_from_this<ParkedKeys> {
   std::unordered_map<OrderingKey, Key> keys_;
   std::set<std::pair<TimePoint, OrderingKey>> due_;  ///< TimePoint{}: resumed
   std::map<OrderingKey, ParkedKey> shown_;
-  std::map<RowNumber, WallMillis> ages_;  ///< samples
+  std::map<RowNumber, Age> ages_;              ///< samples
+  std::pair<TimePoint, OrderingKey> swept_{};  ///< where in `due_` sweep() continues
+  TimePoint sweep_at_{};
   std::size_t in_window_ = 0;
 };
 

@@ -197,14 +197,20 @@ void QueueControl::discard_deleted_lanes() {
 }
 
 void QueueControl::announce_full_queues() {
+  const auto refuses = [this](const std::string& lane) {
+    const broker::DeclaredQueue* queue = catalog().of_lane(lane);
+    const auto figures = lanes_.find(lane);
+    return queue != nullptr && queue->overflow == broker::QueueOverflow::refuse && figures != lanes_.end() &&
+           figures->second.full;
+  };
   std::vector<std::string> full;
-  for_each_notable_lane(
-      [&](const std::string& lane, const broker::DeclaredQueue* queue, const broker::QueueStats& figures) {
-        if (queue == nullptr || !figures.full || queue->overflow != broker::QueueOverflow::refuse) return;
-        full.push_back(lane);
-        if (!queue->holds_dead_letters)
-          full.push_back(std::string(broker::full_queue_prefix) + queue->filter);
-      });
+  for (const std::string& lane : notable_) {
+    if (!refuses(lane)) continue;
+    const broker::DeclaredQueue& queue = *catalog().of_lane(lane);
+    // If both are full, requeues may pass the limit, or each lane would wait for room in the other.
+    if (queue.holds_dead_letters || !refuses(queue.partner_lane)) full.push_back(lane);
+    if (!queue.holds_dead_letters) full.push_back(std::string(broker::full_queue_prefix) + queue.filter);
+  }
   if (full == full_) return;
   full_ = full;
   context_.store_limit.set_full_queues(std::move(full));

@@ -42,6 +42,30 @@ class Consumers(SceneTest):
         self.node.start()
         self.assertEqual(consumer(self.node, "heir").receive_payloads(2100), jobs(2100))
 
+    def test_a_purge_ends_the_delay_of_a_key(self):
+        self.begin("dispatch_strategy=hash_topic", "redispatch_interval=1h")
+        self.source.publish("in/a", "bad", qos=1)
+        worker = judging(self.node, lambda job: 0x80)
+        worker.receive()
+        eventually(lambda: "rejected" in self.node.ctl("queues", "parked", "jobs").out, "a parked key")
+        self.node.ctl("queues", "purge", "jobs")
+        wait_queue(self.node, messages=0)
+        self.source.publish("in/a", "new", qos=1)
+        work_off([worker], ["new"])
+
+    def test_a_requeue_works_while_the_queue_and_its_dead_letters_are_full(self):
+        self.begin("max_deliveries=1", "dead_letter_overflow=refuse", "limits.max_shard_message_count=2")
+        worker = judging(self.node, lambda job: 0x80)
+        for count, job in enumerate(jobs(4), 1):
+            self.source.publish("in/a", job, qos=1)
+            worker.receive()
+            wait_queue(self.node, messages=max(count - 2, 0), dead_letters=min(count, 2), inflight=0)
+            if alarm := {2: "jobs.dead/full", 4: "jobs/full"}.get(count):
+                eventually(lambda: alarm in self.node.ctl("alarms", "list").out, alarm)
+        worker.disconnect()
+        self.node.ctl("queues", "requeue", "jobs.dead")
+        work_off([consumer(self.node, "repaired")], jobs(2))
+
     def test_a_clean_disconnect_is_no_failure(self):
         self.begin("max_deliveries=1")
         self.source.publish("in/a", "job", qos=1)
