@@ -153,8 +153,13 @@ class RedisConnection final : public Connection {
     const auto cause =
         std::find_if(replies.begin(), replies.end(), [](const Reply& one) { return one.is_error(); });
     if (cause == replies.end()) return fail(Errc::malformed, "invalid response to EXEC");
-    if (is_transient(*cause)) rows.front()->fail_as(Write::State::overloaded, cause->text);
+    if (must_wait(*cause)) rows.front()->fail_as(Write::State::overloaded, cause->text);
     return fail(blames_command(*cause) ? Errc::invalid_argument : refusal_of(*cause), cause->text);
+  }
+
+  /// A read-only server is awaited too, unless there is another one to try.
+  bool must_wait(const Reply& error) const {
+    return is_transient(error) || (refusal_of(error) == read_only && options().servers.size() == 1);
   }
 
   Result<void> write_to(const Server& server, const std::vector<Write*>& rows) {
@@ -175,7 +180,7 @@ class RedisConnection final : public Connection {
       } else if (blames_command(*reply)) {
         rows[i]->reject(reply->text);
       } else {
-        if (is_transient(*reply))
+        if (must_wait(*reply))
           rows[i]->fail_as(is_cluster() ? Write::State::unavailable : Write::State::overloaded, reply->text);
         if (result) result = fail(refusal_of(*reply), reply->text);
       }

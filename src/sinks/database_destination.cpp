@@ -26,6 +26,22 @@ namespace meshmq::sinks {
 
 namespace {
 
+/// Retries hardly wait for locks, so they would never get a row that other sessions use in turns. Now and
+/// then one of a lane's retries therefore waits as usual, each time beginning with another key.
+struct LockTurn {
+  using Time = std::chrono::steady_clock::time_point;
+  static constexpr std::chrono::seconds interval{5};
+
+  Time due = Time::max();
+  std::uint64_t first_key = 0;
+
+  /// A retry has met a lock.
+  void note_failure(std::optional<std::uint64_t> waited_for, Time now) {
+    due = waited_for ? Time::max() : std::min(due, now + interval);
+    if (waited_for) first_key = *waited_for + 1;
+  }
+};
+
 /// One batch on a thread of the pool. A second run, on a new connection, continues where the first ended.
 class BatchWriter {
  public:
@@ -45,6 +61,19 @@ class BatchWriter {
     }
   }
 
+  /// Before run(). The keys are taken in a circle that begins at `first_key`.
+  void wait_for_locks(std::uint64_t first_key) {
+    if (rows_.empty()) return;
+    std::stable_sort(rows_.begin(), rows_.end(), [&](const db::Write& a, const db::Write& b) {
+      return order_of(a) - first_key < order_of(b) - first_key;
+    });
+    waits_for = order_of(rows_[0]);
+    narrowing_ = Narrowing(static_cast<std::size_t>(
+        std::ranges::count_if(rows_, [this](const db::Write& row) { return order_of(row) == waits_for; })));
+  }
+
+  bool is_still_locked() const { return batch_->was_parked && has_met_locks_; }
+
   Result<void> run(db::Connection& connection) {
     // No write begins after this time, so that a slow server's progress is committed.
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(20);
@@ -57,6 +86,7 @@ class BatchWriter {
           std::span(rows_).subspan(first_, std::min(size_.limit(), narrowing_.next(rows_.size() - first_)));
       auto done = write(connection, rows);
       const bool continues = done || narrow(rows, done.error());
+      if (!done && done.error().code == Errc::refused) keep_overloaded(rows);
       settle(rows);
       if (rows.size() == 1 && rows[0].state == db::Write::State::rejected) {
         postpone_key_of(rows[0]);
@@ -79,13 +109,14 @@ class BatchWriter {
   rule::BatchResult result;
   bool serialized = false;
   bool deadlocked = false;
+  std::optional<std::uint64_t> waits_for;  ///< the first key of a retry that waits for locks
 
  private:
   static bool is_settled(const db::Write& row) { return row.state != db::Write::State::pending; }
 
   Result<void> write(db::Connection& connection, std::span<db::Write> rows) {
     if (serialized || deadlocked) connection.serialize_next_write();
-    connection.expect_locks(batch_->was_parked || has_met_locks_);
+    connection.expect_locks((batch_->was_parked && !waits_for) || has_met_locks_);
     const auto began = std::chrono::steady_clock::now();
     auto done = connection.write(rows);
     const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
@@ -118,6 +149,15 @@ class BatchWriter {
       return false;
     }
     return true;
+  }
+
+  /// They stay pending for the second run, whose connection may lead to a new primary.
+  void keep_overloaded(std::span<db::Write> rows) {
+    for (db::Write& row : rows) {
+      if (row.state != db::Write::State::overloaded) continue;
+      result.outcomes[row.index] = rule::Outcome::overloaded;
+      row.state = db::Write::State::pending;
+    }
   }
 
   /// A device that sends one bad record usually sends more. Together at the end, they take one attempt each.
@@ -221,13 +261,19 @@ class DatabaseDestination final : public Destination {
   }
 
   void start_write(BatchPtr batch, Written done) {
+    LockTurn& turn = lock_turns_[batch->lane];
+    const bool waits =
+        kind_.has_statements && batch->was_parked && std::chrono::steady_clock::now() >= turn.due;
     const auto writer = std::make_shared<BatchWriter>(std::move(batch), kind_, write_size_);
     writer->serialized = is_serialized();
+    if (waits) writer->wait_for_locks(turn.first_key);
     ++writing_;
     submit([writer](db::Connection& connection) { return writer->run(connection); },
-           [this, writer, written = std::move(done)](const Result<void>& result) {
+           [this, writer, &turn, written = std::move(done)](const Result<void>& result) {
              --writing_;
              note(result);
+             if (writer->is_still_locked())
+               turn.note_failure(writer->waits_for, std::chrono::steady_clock::now());
              if (writer->deadlocked)
                serialized_until_ = std::chrono::steady_clock::now() + std::chrono::minutes(10);
              if (!result) writer->note_error(result.error());
@@ -277,6 +323,7 @@ class DatabaseDestination final : public Destination {
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
   HealthCheck health_;
   WriteSize write_size_;
+  std::map<std::uint16_t, LockTurn> lock_turns_;  ///< by lane
   std::deque<std::pair<BatchPtr, Written>> queued_;
   std::size_t writing_ = 0;
   std::chrono::steady_clock::time_point serialized_until_{};

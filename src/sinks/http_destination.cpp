@@ -251,7 +251,9 @@ class HttpDestination final : public Destination {
     job.result.error = response ? status_error(*response) : response.error().message;
     if (response) job.result.pause = std::max(job.result.pause, pause_asked_by(*response));
     const rule::Outcome outcome = outcome_of_failure(response, *protocol_);
-    if (outcome == rule::Outcome::overloaded || outcome == rule::Outcome::retry) {
+    // A rate limit may be for one device, so a request with one key's record parks only that key.
+    const bool is_general = sequence.shares_requests || job.result.pause != Duration(0);
+    if ((outcome == rule::Outcome::overloaded && is_general) || outcome == rule::Outcome::retry) {
       job.result.outcomes[sequence.index_of(records[0])] = outcome;
       abandon(job, outcome == rule::Outcome::overloaded);
       return false;
@@ -263,13 +265,13 @@ class HttpDestination final : public Destination {
       const std::size_t index = sequence.index_of(records[0]);
       reject(job.result, index, job.result.error, protocol_->describe(*records[0]), outcome);
       ++sequence.first;
-      const bool has_fallbacks = !records[0]->columns.empty();
-      if (response && (outcome == rule::Outcome::failed || has_fallbacks) && job.batch->may_skip(index))
+      const bool may_fall_back = !records[0]->columns.empty() && outcome != rule::Outcome::overloaded;
+      if (response && (outcome == rule::Outcome::failed || may_fall_back) && job.batch->may_skip(index))
         return true;
     }
     // One failing record holds up only its own key, but a failing server is not sent the whole batch.
-    if (!response || ++job.failures >= concurrency_)
-      abandon(job, outcome == rule::Outcome::unavailable && !job.batch->was_parked);
+    const bool suggests_load = outcome == rule::Outcome::unavailable || outcome == rule::Outcome::overloaded;
+    if (!response || ++job.failures >= concurrency_) abandon(job, suggests_load && !job.batch->was_parked);
     return false;
   }
 
@@ -304,6 +306,8 @@ class HttpDestination final : public Destination {
     if (--job.open_sequences != 0) return;
     unsigned& repeats = repeats_[job.batch->lane];
     repeats = job.repeats ? repeats + 1 : 0;
+    // An error of the whole write would pause the sink for keys that are already parked.
+    if (job.batch->was_parked && !job.result.rejections.empty()) job.result.error.clear();
     job.done(std::move(job.result));
   }
 

@@ -142,6 +142,7 @@ struct WritePlan {
   /// A text in a BIT column would be stored as its characters, so these parameters are sent as numbers.
   std::set<std::size_t> bits{};
   bool joins_rows = false;
+  std::string lock_error{};  ///< the table was locked, so its columns are unknown
   /// The last statement for several rows.
   Owned<MYSQL_STMT, mysql_stmt_close> joined{};
   std::size_t joined_rows = 0;
@@ -251,6 +252,9 @@ class MysqlConnection final : public Connection {
     const std::vector<RowGroup> groups = group(rows);
     if (groups.size() > 1 && mysql_query(handle_.get(), "begin") != 0) return connection_error();
     auto done = write_groups(groups);
+    const auto pending = std::ranges::find(rows, Write::State::pending, &Write::state);
+    if (!done && done.error().code == read_only && options().servers.size() == 1 && pending != rows.end())
+      pending->fail_as(Write::State::overloaded, done.error().message);
     const bool is_usable =
         !done && (done.error().code == Errc::refused || done.error().code == Errc::invalid_argument ||
                   done.error().code == read_only || done.error().code == partly_down);
@@ -268,11 +272,14 @@ class MysqlConnection final : public Connection {
     return is_running;
   }
 
-  /// MySQL waits for at least a second. Servers that lack the variable do without it.
+  /// MySQL waits for at least a second. Servers that lack a variable do without it.
   bool limit_lock_waits() {
     if (std::exchange(impatient_, expects_locks()) == expects_locks()) return true;
-    const std::string limit = std::string("set innodb_lock_wait_timeout = ") + (expects_locks() ? "0" : "2");
-    return mysql_query(handle_.get(), limit.c_str()) == 0 || is_about_statement(mysql_errno(handle_.get()));
+    const auto limit = [this](const std::string& variable) {
+      const std::string query = "set " + variable + (expects_locks() ? " = 0" : " = 2");
+      return mysql_query(handle_.get(), query.c_str()) == 0 || is_about_statement(mysql_errno(handle_.get()));
+    };
+    return limit("innodb_lock_wait_timeout") && limit("lock_wait_timeout");
   }
 
   bool finds_busy(const MysqlSession& other) {
@@ -349,7 +356,8 @@ class MysqlConnection final : public Connection {
     WritePlan& plan = plans_.emplace(statement, WritePlan{MysqlStatement(statement)}).first->second;
     if (plan.shape.table.empty()) return plan;
     const auto columns = pairs_of("show columns from " + plan.shape.table);
-    if (mysql_errno(handle_.get()) == ER_NO_SUCH_TABLE) plans_expire_at_ = {};
+    if (mysql_errno(handle_.get()) == ER_LOCK_WAIT_TIMEOUT) plan.lock_error = mysql_error(handle_.get());
+    if (mysql_errno(handle_.get()) == ER_NO_SUCH_TABLE || !plan.lock_error.empty()) plans_expire_at_ = {};
     for (std::size_t i = 0; i < columns.size(); ++i) {
       for (const MysqlStatement::Target& target : plan.shape.targets) {
         const bool is_it = target.column.empty() ? target.position == i
@@ -405,6 +413,7 @@ class MysqlConnection final : public Connection {
   }
 
   Result<void> execute(const RowGroup& some) {
+    if (!some.plan->lock_error.empty()) return fail(partly_down, some.plan->lock_error);
     const auto statement = prepared(some);
     if (!statement) return error_of(statement);
     const std::size_t width = some.rows[0]->values.size();

@@ -79,6 +79,10 @@ Result<Rows> rows_of(const PGresult* result, const std::vector<std::string>& fie
   return select_fields(std::move(rows), names, fields);
 }
 
+bool has_unavailable(std::span<const Write> rows) {
+  return std::ranges::count(rows, Write::State::unavailable, &Write::state) != 0;
+}
+
 class PgsqlConnection final : public Connection {
  public:
   using Connection::Connection;
@@ -118,6 +122,7 @@ class PgsqlConnection final : public Connection {
     if (has_bad_row || formats_.size() > statements_max) formats_.clear();
     const bool has_locked_row = !done && done.error().code == partly_down;
     if (!has_bad_row && !has_locked_row) return done;
+    if (has_unavailable(rows)) return {};
     impatient_ = impatient_ || has_locked_row;
     if (rows.size() == 1) return had_formats && has_bad_row ? write_transaction(rows) : done;
     // Savepoints do not help with a deferred constraint.
@@ -172,13 +177,17 @@ class PgsqlConnection final : public Connection {
     return send("select set_config('statement_timeout', $1, true)", {timeout.c_str()});
   }
 
-  /// The key of the lock is "meshmq" in ASCII.
-  bool send_preamble() {
+  bool send_lock_timeout() {
     // The server looks for a deadlock after one second.
     const Duration patience = impatient_ ? Duration(2) : std::min(Duration(1500), options().timeout / 2);
     const std::string lock_timeout = std::to_string(patience.count());
+    return send("select set_config('lock_timeout', $1, true)", {lock_timeout.c_str()});
+  }
+
+  /// The key of the lock is "meshmq" in ASCII.
+  bool send_preamble() {
     return send_deadline() && (!takes_lock_ || send("select pg_advisory_xact_lock(120282495348081)", {})) &&
-           send("select set_config('lock_timeout', $1, true)", {lock_timeout.c_str()});
+           send_lock_timeout();
   }
 
   /// A pipeline is one transaction. It parses its statements itself: behind a pooler the next transaction may
@@ -201,9 +210,7 @@ class PgsqlConnection final : public Connection {
       auto done = write_with_savepoints(steps);
       if (!done && done.error().code == Errc::invalid_argument && std::exchange(shares, false)) continue;
       // The caller leaves out the later rows of the keys that are blocked.
-      if (!done && done.error().code == partly_down &&
-          std::ranges::count(rows, Write::State::unavailable, &Write::state) != 0)
-        return {};
+      if (!done && done.error().code == partly_down && has_unavailable(rows)) return {};
       if (!done || network().time_left() < options().timeout / 2) return done;
       rows = {steps.back().end(), rows.end()};
     }
@@ -294,10 +301,17 @@ class PgsqlConnection final : public Connection {
     return {};
   }
 
-  Result<void> describe(std::span<const Write> rows) {
+  /// A lock that is met here is on a table, so it blocks all rows of the statement.
+  Result<void> describe(std::span<Write> rows) {
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (i > 0 && rows[i].statement == rows[i - 1].statement) continue;
-      if (const auto known = formats_of(rows[i].statement); !known) return error_of(known);
+      const auto known = formats_of(rows[i].statement);
+      if (known) continue;
+      for (Write& row : rows) {
+        if (known.error().code == partly_down && row.statement == rows[i].statement)
+          row.fail_as(Write::State::unavailable, known.error().message);
+      }
+      return error_of(known);
     }
     return {};
   }
@@ -323,7 +337,8 @@ class PgsqlConnection final : public Connection {
 
   Result<const Formats*> formats_of(std::string_view text) {
     if (const auto known = formats_.find(text); known != formats_.end()) return &known->second;
-    if (!send_deadline() || !send_parse(text) || PQsendDescribePrepared(handle_.get(), "") == 0)
+    if (!send_deadline() || !send_lock_timeout() || !send_parse(text) ||
+        PQsendDescribePrepared(handle_.get(), "") == 0)
       return last_error();
     ++unanswered_;
     const auto description = sync();

@@ -18,6 +18,10 @@ bool has_fallbacks(const mqtt::Message& message) {
   return record.decode(message) && !record.columns.empty();
 }
 
+bool may_block_key(rule::Outcome outcome) {
+  return outcome == rule::Outcome::unavailable || outcome == rule::Outcome::overloaded;
+}
+
 }  // namespace
 
 void LaneTriage::add(broker::LentRecords lent, std::uint64_t parks_seen) {
@@ -201,8 +205,7 @@ void LaneTriage::settle(rule::BatchResult result, TimePoint now) {
   auto why = result.rejections.begin();
   Blocked blocked;
   // Such a write ends early, which says nothing about its other records.
-  const bool is_partial = !result.rejections.empty() &&
-                          std::ranges::count(result.outcomes, rule::Outcome::unavailable) != 0 &&
+  const bool is_partial = !result.rejections.empty() && std::ranges::any_of(result.outcomes, may_block_key) &&
                           std::ranges::count(result.outcomes, rule::Outcome::written) != 0;
   for (std::size_t i = 0; i < writing_.size(); ++i) {
     Entry& entry = entries_[writing_[i]];
@@ -230,8 +233,9 @@ void LaneTriage::settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResu
   using enum rule::Outcome;
   if ((outcome != rejected || evidence_.dead_letters_full) && entry.record->qos() == mqtt::QoS::at_most_once)
     return settled_.dropped.push_back(std::exchange(entry, {}).record);
-  if (outcome == retry || outcome == overloaded) return;
-  if (must_wait(entry, outcome))
+  // Overload that is reported for the record itself may be a limit for its key.
+  if (outcome == retry || (outcome == overloaded && why.error.empty())) return;
+  if (outcome == overloaded || must_wait(entry, outcome))
     return (void)blocked.emplace(rule::order_of(*entry.record), std::move(why.error));
   note_failure(entry, outcome == unavailable ? failed : outcome, std::move(why), now);
 }

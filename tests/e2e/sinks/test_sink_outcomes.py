@@ -83,6 +83,44 @@ class Outcomes(SinkScene):
         self.assertEqual(self.server.stored()[-20:], behind)
 
 
+class Locks:
+    """For SQL servers. session() gives a client's command, and `sleepers` lists the sessions that sleep."""
+
+    def hold(self, statements):
+        self.scene.spawn(self.host, self.session(statements))
+        self.addCleanup(self.end_sleepers)
+        eventually(lambda: self.server.query(self.sleepers), "the lock")
+
+    def end_sleepers(self):
+        for session in self.server.query(self.sleepers):
+            self.server.query(self.end_session.format(session))
+
+    def test_a_locked_table_parks_only_its_writers(self):
+        self.server.query("create table other (n int)")
+        self.node.ctl("rules", "create", 'select * from "other"', self.actions({"sql": "insert into other values (1)"}))
+        self.hold(self.lock_other)
+        for n in range(20):
+            self.node.client(f"writer{n}").publish("other", "", qos=1)
+        self.send(5)
+        self.wait_stored(self.sent)
+        listed = eventually(lambda: figure(self.node, "parked")["listed"], "parked keys")
+        self.assertIn(self.partial_error, listed[0]["error"])
+        self.end_sleepers()
+        self.assert_all_arrive()
+        self.assertEqual(self.server.query("select count(*) from other"), ["20"])
+
+    def test_a_retry_queues_for_the_lock(self):
+        self.set_partly_down(True)
+        try:
+            self.device.publish("t/2", "blocked", qos=1)
+            eventually(lambda: figure(self.node, "retried"), "a failure")
+            before = self.milliseconds_waited()
+            eventually(lambda: abs(self.milliseconds_waited() - before) > 300, "a retry that waits")
+        finally:
+            self.set_partly_down(False)
+        wait_figure(self.node, "written", 1)
+
+
 class WebHook(Outcomes, SceneTest):
     kind, address_key, partial_error = servers.WebServer, "url", "HTTP 502"
 
@@ -94,6 +132,11 @@ class WebHook(Outcomes, SceneTest):
 
     def set_partly_down(self, on):
         self.answer_with({"/in/2": 502} if on else {})
+
+    def test_a_rate_limit_for_one_device(self):
+        self.partial_error = "HTTP 429"
+        self.set_partly_down = lambda on: self.answer_with({"/in/2": 429} if on else {})
+        self.test_partly_down()
 
     def test_a_restart_waits_for_a_running_write(self):
         started, may_end = [], threading.Event()
@@ -118,26 +161,38 @@ class InfluxDb(Outcomes, SceneTest):
         self.relay.rewrite = lambda response: full if on else response
 
 
-class PostgreSql(Outcomes, SceneTest):
+class PostgreSql(Locks, Outcomes, SceneTest):
     kind, partial_error = servers.Postgres, "lock timeout"
     action = {"sql": "insert into sunk select ${level}, ${payload} from pg_advisory_xact_lock(${level}::int)"}
+    lock_other, end_session = "lock table other; select pg_sleep(600)", "select pg_terminate_backend({})"
+    sleepers = "reset role; select pid from pg_stat_activity where wait_event = 'PgSleep'"
+
+    def milliseconds_waited(self):
+        longest = "select coalesce(1000 * extract(epoch from now() - min(waitstart)), 0) from pg_locks"
+        return float(self.server.query(longest)[0])
+
+    def session(self, statements):
+        url = f"postgresql://meshmq@127.0.0.1/mqtt?password={urllib.parse.quote(servers.SECRET)}"
+        return ["psql", url, "-c", statements]
 
     def set_overloaded(self, on):
         self.server.psql("postgres", f"-calter user meshmq connection limit {0 if on else -1}")
         self.relay.disconnect()
 
     def set_partly_down(self, on):
-        sleeper = "from pg_stat_activity where wait_event = 'PgSleep'"
-        if not on:
-            self.server.psql("postgres", f"-cselect pg_terminate_backend(pid) {sleeper}")
-            return
-        url = f"postgresql://meshmq@127.0.0.1/mqtt?password={urllib.parse.quote(servers.SECRET)}"
-        self.scene.spawn(self.host, ["psql", url, "-cselect pg_advisory_lock(2), pg_sleep(600)"])
-        eventually(lambda: self.server.query(f"select 1 {sleeper}"), "the lock")
+        self.hold("select pg_advisory_lock(2), pg_sleep(600)") if on else self.end_sleepers()
 
 
-class MySql(Outcomes, SceneTest):
+class MySql(Locks, Outcomes, SceneTest):
     kind, partial_error = servers.MariaDb, "Lock wait timeout"
+    lock_other, end_session = "lock tables other write; do sleep(600)", "kill {}"
+    sleepers = "select id from information_schema.processlist where state = 'User sleep'"
+
+    def milliseconds_waited(self):
+        return int(self.server.query("show global status like 'innodb_row_lock_time'")[0].split()[1])
+
+    def session(self, statements):
+        return ["mariadb", "--no-defaults", "-h127.0.0.1", "-uroot", "-e", statements, "mqtt"]
 
     @classmethod
     def setUpClass(cls):
@@ -161,6 +216,18 @@ class Redis(Outcomes, SceneTest):
     def set_overloaded(self, on):
         self.server.cli("CONFIG", "SET", "maxmemory", int(on))
 
+    def test_a_read_only_server_is_not_probed_with_later_records(self):
+        self.server.cli("REPLICAOF", "127.0.0.1", self.server.port)
+        try:
+            self.node.ctl("resources", "update", "out", "-e", "false")
+            self.send(200)
+            self.node.ctl("resources", "update", "out", "-e", "true")
+            # Probes would be single records, and these are whole batches.
+            eventually(lambda: figure(self.node, "retried") >= 800, "retries")
+        finally:
+            self.server.cli("REPLICAOF", "NO", "ONE")
+        self.assert_all_arrive()
+
 
 class OneShard(servers.Redis):
     def __init__(self, host, authority):
@@ -176,6 +243,7 @@ class RedisCluster(Redis):
     kind, settings, partial_error = OneShard, {"redis_type": "cluster"}, "CLUSTERDOWN"
     test_partly_down = Outcomes.test_partly_down
     test_unknown = None  # it names its own port, past the proxy
+    test_a_read_only_server_is_not_probed_with_later_records = None  # a replica redirects
 
     def set_partly_down(self, on):
         slot = self.server.cli("CLUSTER", "KEYSLOT", "list:2").strip()
