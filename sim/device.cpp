@@ -11,11 +11,20 @@ namespace meshmq::sim {
 namespace {
 
 constexpr std::size_t payload_bytes = 40;  ///< large enough to be paged
+constexpr mqtt::PacketId first_subscribe_id = 0xFFFF;
+constexpr mqtt::PacketId change_id = 0xFFFE;
 
 }  // namespace
 
-std::string Device::payload_of(MessageId message) {
-  return fmt::format("{:<{}}", message, payload_bytes);
+/// The padding is random, so that links cannot compress it.
+std::string Device::payload_of(MessageId message, std::size_t padding) {
+  std::string payload =
+      fmt::format("{:<{}}", padding == 0 ? std::to_string(message) : fmt::format("{} {}", message, padding),
+                  payload_bytes);
+  for (Random random(message); payload.size() < payload_bytes + padding;)
+    payload += std::to_string(random.next());
+  payload.resize(payload_bytes + padding);
+  return payload;
 }
 
 void Device::connect(const std::shared_ptr<Process>& process) {
@@ -41,6 +50,7 @@ void Device::vanish() {
 void Device::closed() {
   connection_.reset();
   ready_ = false;
+  change_confirmed_ = nullptr;
   if (settings.persistent) return;
   subscribed_ = false;
   sent_.clear();
@@ -63,6 +73,7 @@ void Device::publish(MessageId message, const std::string& topic, mqtt::QoS qos,
 
 void Device::transmit(const Sent& sent, bool again) {
   if (sent.released) return send(mqtt::Ack{.type = mqtt::PacketType::pubrel, .packet_id = sent.packet_id});
+  if (again) listener_.retransmitted(sent.message);
   const std::string payload = payload_of(sent.message);
   mqtt::Publish packet{.topic = sent.topic, .payload = payload, .qos = sent.qos};
   packet.packet_id = sent.packet_id;
@@ -91,20 +102,47 @@ void Device::handle(const mqtt::Connack& packet) {
     unreleased_.clear();
   }
   for (const Sent& sent : sent_) transmit(sent, true);
-  const mqtt::Subscription subscription{.filter = filter_, .qos = settings.subscription_qos};
-  if (!subscribed_) send(mqtt::Subscribe{.packet_id = 0xFFFF, .subscriptions = {&subscription, 1}});
+  if (!subscribed_) return send_subscribe(filter_, first_subscribe_id);
+  if (settings.resubscribes) subscribe(filter_, [] {});
+}
+
+void Device::send_subscribe(std::string_view filter, mqtt::PacketId packet_id) {
+  const mqtt::Subscription subscription{.filter = filter, .qos = settings.subscription_qos};
+  if (settings.resubscribes && version_ == mqtt::Version::v5) ++last_subscription_id_;
+  send(mqtt::Subscribe{
+      .packet_id = packet_id, .subscription_id = last_subscription_id_, .subscriptions = {&subscription, 1}});
+}
+
+void Device::subscribe(std::string_view filter, std::function<void()> confirmed) {
+  change_confirmed_ = std::move(confirmed);
+  send_subscribe(filter, change_id);
+}
+
+void Device::unsubscribe(std::string_view filter, std::function<void()> confirmed) {
+  change_confirmed_ = std::move(confirmed);
+  send(mqtt::Unsubscribe{.packet_id = change_id, .filters = {&filter, 1}});
+}
+
+void Device::end_change(std::span<const mqtt::ReasonCode> codes) {
+  const std::function<void()> confirmed = std::exchange(change_confirmed_, nullptr);
+  if (!confirmed) return listener_.violated("gets a SUBACK or UNSUBACK for nothing");
+  if (codes.empty() || !mqtt::is_error(codes[0])) confirmed();
 }
 
 void Device::handle(const mqtt::Suback& packet) {
+  if (packet.packet_id == change_id) return end_change(packet.codes);
   subscribed_ = !mqtt::is_error(packet.codes[0]);
+  if (subscribed_) listener_.subscribed();
   // A full disk refuses subscriptions. A consumer tries again, or its queue would never be read.
   if (!subscribed_ && (filter_.starts_with("$queue/") || filter_.starts_with("$share/"))) vanish();
 }
 
 void Device::handle(const mqtt::Publish& packet) {
-  if (packet.payload.size() != payload_bytes) return listener_.violated("gets a wrong payload");
+  if (packet.payload.size() < payload_bytes) return listener_.violated("gets a short payload");
   const MessageId message = std::stoull(std::string(packet.payload));
-  if (packet.qos == mqtt::QoS::at_most_once) return listener_.received(message);
+  if (packet.payload != payload_of(message, packet.payload.size() - payload_bytes))
+    return listener_.violated("gets a wrong payload");
+  if (packet.qos == mqtt::QoS::at_most_once) return listener_.received(message, packet.retain);
   const bool once = packet.qos == mqtt::QoS::exactly_once;
   if (!once && settings.rejects && settings.rejects(message)) {
     return send(mqtt::Ack{.type = mqtt::PacketType::puback,
@@ -115,7 +153,7 @@ void Device::handle(const mqtt::Publish& packet) {
                  .packet_id = packet.packet_id});
   if (!once || unreleased_.try_emplace(packet.packet_id, message).second) {
     if (once) received_once_.insert(message);
-    return listener_.received(message);
+    return listener_.received(message, packet.retain);
   }
   const MessageId known = unreleased_[packet.packet_id];
   // An outdated replica may repeat a message that was completed, under an id that is in use again.

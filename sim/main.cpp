@@ -82,6 +82,9 @@ int main(int argc, char** argv) {
                  "with --combined: these features, and a random subset of the others")
       ->delimiter(',')
       ->check(CLI::IsMember(meshmq::sim::feature_names()));
+  app.add_option("--without", scenarios.plan.without, "with --combined: never these features")
+      ->delimiter(',')
+      ->check(CLI::IsMember(meshmq::sim::feature_names()));
   app.add_option("--faults", scenarios.plan.faults, "with --combined: only this kind of faults")
       ->check(CLI::IsMember(meshmq::sim::fault_kind_names()));
   app.add_option("--regression", scenarios.regression, "a written scenario; the seed varies its timing")
@@ -130,6 +133,7 @@ int main(int argc, char** argv) {
       static_cast<unsigned long long>(chosen.size()), seconds, static_cast<unsigned long long>(total.events),
       static_cast<unsigned long long>(total.published), static_cast<unsigned long long>(total.delivered),
       static_cast<unsigned long long>(total.promises), static_cast<unsigned long long>(total.faults));
+  std::printf("%s%s", total.duplicates.describe("duplicates").c_str(), total.order.describe("order").c_str());
   std::printf("%llu passed, %llu failed\n", static_cast<unsigned long long>(chosen.size() - failed),
               static_cast<unsigned long long>(failed));
   return failed == 0 ? 0 : 1;

@@ -37,8 +37,16 @@ void Network::send(std::uint64_t id, const std::string& from, std::string bytes)
   const int self = side_of(it->second, from);
   if (!it->second.sides[self].alive) return;
   ++frames_;
-  const Side& other = it->second.sides[1 - self];
-  push(id, 1 - self, {scheduler_.now_us() + delay(from, other.node), std::move(bytes)});
+  Side& other = it->second.sides[1 - self];
+  const Micros sent = transmit(other, bytes.size());
+  push(id, 1 - self, {sent + delay(from, other.node), std::move(bytes)});
+}
+
+Micros Network::transmit(Side& to, std::size_t bytes) {
+  if (bytes_per_s_ == 0) return scheduler_.now_us();
+  to.busy_until =
+      std::max(to.busy_until, scheduler_.now_us()) + static_cast<Micros>(bytes) * 1_s / bytes_per_s_;
+  return to.busy_until;
 }
 
 Network::Backlog Network::forward(std::uint64_t id, const std::string& from, std::string bytes) {

@@ -46,6 +46,8 @@ class Network {
   void throttle(const std::string& from, const std::string& to, Micros bytes_per_s, Micros time) {
     throttles_[{from, to}] = {bytes_per_s, scheduler_.now_us() + time};
   }
+  /// From now on, each link carries at most this rate in each direction.
+  void limit_rate(Micros bytes_per_s) { bytes_per_s_ = bytes_per_s; }
   /// What a throttle holds back on a link.
   struct Backlog {
     std::size_t bytes = 0;
@@ -91,6 +93,7 @@ class Network {
     bool alive = true;
     bool stalled = false;  ///< nothing comes here
     std::deque<Frame> to_here;
+    Micros busy_until = 0;
   };
   struct Link {
     Side sides[2];
@@ -103,6 +106,8 @@ class Network {
 
   static Key key(const std::string& a, const std::string& b) { return a < b ? Key(a, b) : Key(b, a); }
   int side_of(const Link& link, const std::string& node) const { return link.sides[0].node == node ? 0 : 1; }
+  /// When the last of these bytes has left the sender.
+  Micros transmit(Side& to, std::size_t bytes);
   void push(std::uint64_t id, int to, Frame frame);
   void pump(std::uint64_t id, int to);
   void break_side(std::uint64_t id, int side, node::LinkError error);
@@ -118,6 +123,7 @@ class Network {
   std::set<Key> slow_;
   std::map<Key, Throttle> throttles_;  ///< by sender and receiver
   std::map<std::uint64_t, Link> links_;
+  Micros bytes_per_s_ = 0;  ///< 0: no limit
   std::uint64_t last_link_ = 0;
   std::uint64_t frames_ = 0;
 };

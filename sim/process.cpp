@@ -328,7 +328,10 @@ void Process::to_worker(node::WorkerIndex worker, node::ToWorker message) {
     universe_.log(name(), LogLevel::debug, text);
   auto shared = std::make_shared<node::ToWorker>(std::move(message));
   later(last_to_worker_[worker.value], [this, worker, shared] {
+    const std::string client_id = client_id_of(*shared);
+    if (!client_id.empty()) universe_.session_touched(client_id);
     shells_[worker.value]->run([&](node::Worker& w, Now n) { w.handle(std::move(*shared), n); });
+    if (!client_id.empty()) universe_.session_touched(client_id);
   });
 }
 
@@ -340,6 +343,11 @@ void Process::ask_provider() {
   after(static_cast<Micros>(random_.below(1_s)), [this] {
     with_control([this](node::Control& control, Now now) { control.discovered(universe_.discover(), now); });
   });
+}
+
+bool Process::has_all_links_to(const std::string& node) const {
+  const auto leads_there = [&](const auto& item) { return item.second.dialed == node; };
+  return linked(node) && std::ranges::count_if(forwarding_, leads_there) >= config_.workers;
 }
 
 bool Process::reachable(const std::string& node) {
@@ -443,7 +451,7 @@ void Process::dial_forward(std::size_t worker, cluster::Slot slot, const std::st
     peer->with_control([&](node::Control& control, Now) { control.forward_accepted(name()); });
     const std::size_t there = worker % peer->workers();
     peer->forwarding_[link] = {there};
-    forwarding_[link] = {worker};
+    forwarding_[link] = {worker, node};
     peer->shells_[there]->run([&](node::Worker& w, Now n) {
       w.link_accepted(node::LinkId(link), name(), static_cast<std::uint16_t>(worker), n);
     });

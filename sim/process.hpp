@@ -59,6 +59,8 @@ class Universe {
   virtual Result<cluster::Discovered> discover() = 0;
   virtual void log(const std::string& node, LogLevel level, std::string_view text) = 0;
   virtual bool traces() const { return false; }
+  /// Called before and after a worker handles a request that concerns this session.
+  virtual void session_touched(const std::string&) {}
   Scheduler scheduler;
 };
 
@@ -95,6 +97,8 @@ class Process final : public LinkEnd,
   void post(std::size_t worker, std::function<void(node::Worker&, Now)> call);
   /// True if the control link to this node is up here.
   bool linked(const std::string& node) const { return control_links_.contains(node); }
+  /// So are the forwarding links of all workers.
+  bool has_all_links_to(const std::string& node) const;
   /// What operators are told of a split; empty: nothing.
   const std::string& alarm() const { return alarm_; }
   /// The end of the last Control::verify().
@@ -153,6 +157,7 @@ class Process final : public LinkEnd,
   };
   struct Forwarding {
     std::size_t worker = 0;
+    std::string dialed{};  ///< the peer, if this node has opened the link
   };
 
   Now now() const {

@@ -369,12 +369,6 @@ void Simulation::calm_down() {
       if (a < b && network_.is_cut(a, b)) toggle_partition(a, b);
     }
   }
-  // Healing happens over slow links, but a queue in tiny pages would take minutes to cross one.
-  scheduler.after(30_s, [this] {
-    for (const std::string& a : names_) {
-      for (const std::string& b : names_) network_.speed_up(a, b);
-    }
-  });
   if (!weather_.moves) return;
   scheduler.after(30_s, [this] {  // whoever stood still has gone on
     // Whoever was moved out comes back: one cluster at the end. Twice, because operators of two parts may

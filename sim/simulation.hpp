@@ -11,6 +11,7 @@
 
 #include "base/random.hpp"
 #include "sim/client.hpp"
+#include "sim/coverage.hpp"
 #include "sim/disk.hpp"
 #include "sim/network.hpp"
 #include "sim/process.hpp"
@@ -26,6 +27,8 @@ struct Outcome {
   std::uint64_t delivered = 0;
   std::uint64_t promises = 0;  ///< deliveries that were demanded and checked
   std::uint64_t faults = 0;
+  Coverage duplicates;
+  Coverage order;
 
   void add_counts(const Outcome& other) {
     events += other.events;
@@ -33,6 +36,8 @@ struct Outcome {
     delivered += other.delivered;
     promises += other.promises;
     faults += other.faults;
+    duplicates.add(other.duplicates);
+    order.add(other.order);
   }
 };
 

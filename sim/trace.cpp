@@ -34,4 +34,12 @@ std::string describe(const node::ToWorker& message) {
   return message.visit([](const auto& m) { return description_of(m); });
 }
 
+std::string client_id_of(const node::ToWorker& message) {
+  return message.visit([]([[maybe_unused]] const auto& m) {
+    std::string client_id;
+    if constexpr (requires { m.client_id; }) client_id = m.client_id;
+    return client_id;
+  });
+}
+
 }  // namespace meshmq::sim

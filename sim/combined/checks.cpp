@@ -27,12 +27,27 @@ CountedLosses Combined::counted() const {
   return sum;
 }
 
+/// Not if its subscriber was connected to a healthy cluster all that time.
+bool Combined::may_expire(const Ledger::Entry& entry, Ledger::Subscriptions subscription) const {
+  const Micros lifetime = entry.publication.expiry_s * 1_s;
+  const Span waiting{entry.published_at - latency_max, entry.acknowledged_at + lifetime};
+  if (plan_.clocks || entry.publication.delay_s != 0 || history_.any(Outage::any, waiting)) return true;
+  if ((subscription & (sink_ | bridge_ | queue_ | faulty_sink_)) != 0) return true;
+  const auto covers = [&](Span online) {
+    return online.contains(waiting.begin) && online.contains(waiting.end);
+  };
+  return std::ranges::any_of(clients_, [&](const Client& client) {
+    return ((client.subscription | client.second.subscription) & subscription) != 0 &&
+           std::ranges::none_of(client.online, covers);
+  });
+}
+
 void Combined::check_clients(Violations& found) {
   // Other nodes hold the wills of a crashed node in memory only, and may crash too before they publish them.
   for (const Client& client : clients_) {
-    if (client.device->settings.will && !wills_survive_) ledger_.forgive(*client.device->settings.will);
+    if (client.device->settings.will && client.will_at_risk) ledger_.forgive(*client.device->settings.will);
   }
-  outcome_.promises = ledger_.check(counted(), found);
+  outcome_.promises = ledger_.check(counted(), std::bind_front(&Combined::may_expire, this), found);
   for (const Client& client : clients_) {
     if (client.gone) continue;
     const Device& device = *client.device;
@@ -47,15 +62,15 @@ void Combined::check_retained(Violations& found) {
   std::set<std::string> expiring;
   for (const Ledger::Entry& entry : ledger_.entries()) {
     const Publication& publication = entry.publication;
-    if (publication.retain && entry.acknowledged_at >= 0) topics.insert(publication.topic);
+    if (publication.retain && entry.acknowledged_at >= 0 && entry.published_at > disk_lost_at_)
+      topics.insert(publication.topic);
     if (publication.retain && publication.expiry_s != mqtt::no_message_expiry)
       expiring.insert(publication.topic);
   }
   for (const auto& [node, process] : processes_) {
     if (process->control().stats().delayed != 0) found.push_back(node + " still has delayed messages");
     for (const std::string& topic : topics) {
-      if (disks_survive_ && !expiring.contains(topic) &&
-          process->control().messages().retained(topic).empty())
+      if (!expiring.contains(topic) && process->control().messages().retained(topic).empty())
         found.push_back(fmt::format("{} has no retained message for {}", node, topic));
     }
   }
@@ -76,8 +91,10 @@ void Combined::check_disks(bool with_ids, Violations& found) {
   const std::size_t lanes = (plan_.sink ? 2 : 0) + (plan_.bridge ? 1 : 0) + (plan_.mistakes ? 3 : 0);
   for (const auto& [kind, count] : rows) {
     if (kind >= RowKind::position || (kind == RowKind::dedup && !with_ids)) continue;
+    const std::size_t of_clients =
+        clients_.size() * (plan_.resubscribing && kind == RowKind::subscription ? 2 : 1);
     // A queue has two lanes with three subscriptions.
-    if (count > (kind <= RowKind::window ? clients_.size() + lanes + 3 * plan_.config.queues.size() : 0))
+    if (count > (kind <= RowKind::window ? of_clients + lanes + 3 * plan_.config.queues.size() : 0))
       found.push_back(fmt::format("{} rows of kind {} are on the disks", count, static_cast<int>(kind)));
   }
 }

@@ -1,8 +1,10 @@
 #include "sim/combined/combined.hpp"
 
 #include <algorithm>
-#include "sim/combined/queues.hpp"
 
+#include "sim/combined/audit.hpp"
+#include "sim/combined/maintenance.hpp"
+#include "sim/combined/queues.hpp"
 #include "sim/combined/troubles.hpp"
 
 namespace meshmq::sim {
@@ -15,9 +17,8 @@ constexpr Micros settling_time_max = 100_s;
 }  // namespace
 
 Combined::Combined(std::uint64_t seed, const PlanRequest& request, bool verbose)
-    : Scenario(seed, verbose), plan_(draw_plan(request, random_)) {
-  // A lane that is evacuated one record at a time would never catch up with its publishers.
-  if (plan_.faults == FaultKind::troubles && paging_.bulk.bytes < 1600) paging_.bulk = {6, 1600};
+    : Scenario(seed, verbose), variation_(~seed), plan_(draw_plan(request, random_, variation_)) {
+  network_.limit_rate(plan_.link_bytes_per_s);
   for (std::size_t i = 0; i < plan_.nodes; ++i) {
     const node::Config named = next_node(3);
     node::Config& config = configs_[named.name] = plan_.config;
@@ -57,6 +58,7 @@ void Combined::form_cluster() {
   act();
   const auto has_subscribed = [](const Client& client) { return client.device->subscribed(); };
   while (!std::ranges::all_of(clients_, has_subscribed) && scheduler.now_us() < warm_up) wait(100_ms);
+  if (queue_ != 0) history_.locate(job_lane());
   publishing_ = true;
 }
 
@@ -86,6 +88,7 @@ Outcome Combined::run(const std::function<void(Combined&)>& script) {
   script(*this);
   come_to_rest();
   if (plan_.verifying && outcome_.violations.empty()) check_that_verify_repairs();
+  audit(deliveries_, ledger_, excuses_, outcome_);
   if (!outcome_.violations.empty()) outcome_.violations.front() += " [" + plan_.describe() + "]";
   outcome_.events = scheduler.executed();
   return outcome_;
@@ -98,6 +101,7 @@ Outcome Combined::run() {
     if (plan_.faults == FaultKind::crashes) next_overlapping_fault();
     if (plan_.faults == FaultKind::losses) next_single_fault();
     if (plan_.faults == FaultKind::troubles) Troubles(*this).any();
+    if (plan_.faults == FaultKind::maintenance) Maintenance(*this).any();
     while (scheduler.now_us() < faults_until_) scheduler.run_until(faults_until_);
   });
 }

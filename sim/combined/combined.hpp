@@ -8,10 +8,11 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "sim/combined/destinations.hpp"
+#include "sim/combined/excuses.hpp"
+#include "sim/combined/history.hpp"
 #include "sim/combined/ledger.hpp"
 #include "sim/combined/plan.hpp"
 #include "sim/device.hpp"
@@ -21,8 +22,8 @@ namespace meshmq::sim {
 
 /// Must hold, besides the Ledger:
 /// - Without faults, CONNACK, PUBACK and deliveries come within `latency_max`.
-/// - A client finds its session, receives QoS 2 once and each publisher's messages in order, unless a running
-///   node was unreachable or a session and its replicas could fail together.
+/// - A client finds its session, receives QoS 2 once and each publisher's messages in order, unless one of
+///   the Excuses applies.
 /// - The will of a connected client does not reach the other clients of its node, nor those on its side of a
 ///   lasting partition.
 /// - At rest the disks hold the sessions and nothing else, and replicas equal their journals.
@@ -40,6 +41,7 @@ class Combined final : public Scenario {
   Outcome run(const std::function<void(Combined&)>& script);
 
   void log(const std::string& node, LogLevel level, std::string_view text) override;
+  void session_touched(const std::string& client_id) override { history_.locate(client_id); }
 
   // --- steps: faults.cpp
   void wait(Micros time) { scheduler.run_until(scheduler.now_us() + time); }
@@ -57,14 +59,15 @@ class Combined final : public Scenario {
   void isolate(const std::string& node, Micros time);
   void partition(const std::string& a, const std::string& b, Micros time);
   void pause(const std::string& node, Micros time);
+  void stall_disk(const std::string& node, Micros time);
   /// From now on the node's wall clock is wrong by this much, also after a restart.
   void set_clock(const std::string& node, WallMillis error);
   /// The client disconnects, and connects to the next node.
   void move_client(std::size_t client);
   /// The client connects to this node now, with or without a session expiry.
   void visit(std::size_t client, const std::string& node, bool persistent);
-  /// The faults that follow overlap, so a session may be found late and QoS 2 may come twice.
-  void expect_duplicates() { exact_ = false; }
+  /// Publishes through the API of any nodes, all at once.
+  void submit_many(Publication publication, std::size_t count);
   /// The client disconnects, and stays offline for this time.
   void take_offline(std::size_t client, Micros time);
   /// Clients no longer disconnect by themselves.
@@ -81,6 +84,14 @@ class Combined final : public Scenario {
  private:
   friend class Troubles;
   friend class Minority;
+  friend class Maintenance;
+
+  struct SecondSubscription {
+    std::string filter{};
+    Ledger::Subscriptions subscription = 0;
+    bool wanted = false;
+    Span change{0, 0};  ///< from the last SUBSCRIBE or UNSUBSCRIBE to its acknowledgement
+  };
 
   struct Client {
     ClientPlan plan;
@@ -89,9 +100,12 @@ class Combined final : public Scenario {
     Ledger::Subscriptions subscription = 0;
     Micros offline_until = 0;
     Micros connecting_since = 0;
-    MessageId ordered_from = 0;       ///< earlier messages were in transit when a crash interrupted its move
+    Micros subscribed_at = Span::open;
+    SecondSubscription second{};
+    std::vector<Span> online{};       ///< from each CONNACK until it was last seen connected
     std::set<std::string> visited{};  ///< nodes that it has connected to
     bool gone = false;                ///< a client with a will, after its only connection
+    bool will_at_risk = false;        ///< a second node failed before its will was published
     /// Its messages that MQTT 5 can refuse, with CountedLosses::refused at the time of sending.
     std::vector<std::pair<MessageId, std::uint64_t>> refusable{};
   };
@@ -109,18 +123,26 @@ class Combined final : public Scenario {
   void act();
   void connect(Client& client);
   void disconnect(Client& client);
-  void connected(const Client& client);
+  void connected(Client& client);
+  void lost_session(Client& client);
   void owe_will(Client& client);
   void publish(Client& client);
   void submit(MessageId message, const std::string& topic);
   Ledger::Subscriptions existing_subscriptions() const;
   void acknowledged(const Client& client, MessageId message);
-  void received(const Client& client, MessageId message);
+  void received(const Client& client, MessageId message, bool retained);
   void check_will(const Client& receiver, MessageId message);
-  void check_order(const Client& client, MessageId message);
+  void record(const Client& client, MessageId message, Ledger::Subscriptions subscription);
   void bound_latency(const Client& client, std::string_view what, Micros since, Micros limit);
 
+  // --- subscriptions.cpp
+  void add_second_subscription(Client& client);
+  void change_subscriptions(Client& client);
+  bool is_in_force(const SecondSubscription& second) const;
+  void check_unsubscribed(const Client& client, MessageId message);
+
   // --- faults.cpp
+  void end_process(const std::string& node);
   void next_overlapping_fault();
   void next_single_fault();
   void disturb_clocks();
@@ -141,6 +163,7 @@ class Combined final : public Scenario {
   // --- checks.cpp
   static void add_counted(Process& process, CountedLosses& sum);
   CountedLosses counted() const;
+  bool may_expire(const Ledger::Entry& entry, Ledger::Subscriptions subscription) const;
   void check_clients(Violations& found);
   void check_retained(Violations& found);
   /// Deduplication ids stay for half a minute, which only some runs wait for.
@@ -154,10 +177,14 @@ class Combined final : public Scenario {
   void expect_unequal_replicas(std::size_t count);
   void check_that_verify_repairs();
 
+  Random variation_;  ///< see draw_plan()
   const Plan plan_;
   std::map<std::string, node::Config> configs_;
   std::deque<Client> clients_;
   Ledger ledger_;
+  History history_{*this, names_};
+  Excuses excuses_{plan_, ledger_, history_};
+  std::vector<Delivery> deliveries_;
   std::map<std::string, std::unique_ptr<Destinations>> destinations_;  ///< by node
   Ledger::Subscriptions sink_ = 0;
   Ledger::Subscriptions bridge_ = 0;
@@ -165,15 +192,11 @@ class Combined final : public Scenario {
   Ledger::Subscriptions faulty_sink_ = 0;
   Micros poisoned_until_ = 0;
   std::map<std::string, MessageId> last_written_;  ///< by resource and client
-  /// The newest message received, by subscription, publisher, topic and QoS.
-  std::map<std::tuple<Ledger::Subscriptions, std::string, std::string, mqtt::QoS>, MessageId> newest_;
   Micros sinks_down_until_ = 0;
   CountedLosses counted_;  ///< by processes that have ended
   std::set<std::string> stopping_;
-  bool exact_ = true;  ///< sessions are always found, and QoS 2 comes once
-  bool disks_survive_ = true;
+  Micros disk_lost_at_ = -1;
   bool verifiable_ = true;  ///< after a partition shared tables differ for a moment, which verify reports
-  bool wills_survive_ = true;
   /// With FaultKind::troubles: the nodes that are never separated from each other.
   std::set<std::string> same_side_;
   Micros pace_ = 30_ms;  ///< the longest pause between two actions of clients

@@ -20,6 +20,7 @@ Micros lease_wait(const Plan& plan) {
 
 void Combined::start(const std::string& node) {
   note("start " + node);
+  history_.end_cause(Outage::down, node);
   node::Config& config = configs_[node];
   if (names_.size() == 1)
     config.broker.worker_count = config.workers = static_cast<std::uint16_t>(1 + random_.below(3));
@@ -30,18 +31,22 @@ void Combined::start(const std::string& node) {
 
 void Combined::crash(const std::string& node) {
   note("crash " + node);
+  history_.begin(Outage::crash, node);
+  end_process(node);
+}
+
+void Combined::end_process(const std::string& node) {
   ++outcome_.faults;
   const bool follows_closely =
       plan_.faults == FaultKind::crashes || scheduler.now_us() < last_crash_ + 4_s + lease_wait(plan_);
-  if (last_crash_ != 0 && follows_closely && plan_.nodes > 1) wills_survive_ = false;
+  const bool risks_wills = last_crash_ != 0 && follows_closely && plan_.nodes > 1;
   last_crash_ = scheduler.now_us();
   add_counted(*find(node), counted_);
   stopping_.erase(node);
   kill(node);
   for (Client& client : clients_) {
     if (client.node == node && !client.device->ready()) client.device->vanish();
-    if (scheduler.now_us() < client.connecting_since + 300_ms && plan_.nodes > 1)
-      client.ordered_from = static_cast<MessageId>(ledger_.entries().size());
+    if (risks_wills && (client.node == node || !client.device->is_served())) client.will_at_risk = true;
   }
 }
 
@@ -60,15 +65,17 @@ void Combined::stop(const std::string& node, std::function<void()> stopped) {
   note("stop " + node);
   ++outcome_.faults;
   stopping_.insert(node);
+  history_.begin(Outage::stop, node);
   find(node)->stop([this, node, stopped = std::move(stopped)] {
-    crash(node);
+    note(node + " has stopped");
+    end_process(node);
     stopped();
   });
 }
 
 void Combined::lose(const std::string& node, Micros until_removed) {
   note(node + " is lost for good");
-  disks_survive_ = false;
+  disk_lost_at_ = scheduler.now_us();
   crash(node);
   std::erase(names_, node);
   scheduler.after(until_removed, [this, node] { remove(node); });
@@ -87,14 +94,16 @@ void Combined::remove(const std::string& node) {
       control.force_leave(node::OperationId(++last_operation_), node, now);
     });
   }
-  if (!removed) scheduler.after(1_s, [this, node] { remove(node); });
+  if (removed) return history_.end_cause(Outage::down, node);
+  scheduler.after(1_s, [this, node] { remove(node); });
 }
 
 void Combined::partition(const std::string& a, const std::string& b, Micros time) {
   if (a == b || network_.is_cut(a, b)) return;
   note("partition between " + a + " and " + b);
   ++outcome_.faults;
-  plan_.config.pauses_minority() ? Minority::watch_partition(*this, a, b, time) : expect_duplicates();
+  history_.begin(Outage::partition, a, time, b);
+  if (plan_.config.pauses_minority()) Minority::watch_partition(*this, a, b, time);
   calm_at_ = std::max(calm_at_, scheduler.now_us() + time);
   network_.cut(a, b);
   scheduler.after(time, [this, a, b] {
@@ -120,8 +129,14 @@ void Combined::make_unreachable(const std::string& node, Micros time) {
 void Combined::pause(const std::string& node, Micros time) {
   note("pause " + node);
   ++outcome_.faults;
-  exact_ = exact_ && (names_.size() == 1 || plan_.config.pauses_minority());
+  history_.begin(Outage::partition, node, time);
   find(node)->pause(time);
+}
+
+void Combined::stall_disk(const std::string& node, Micros time) {
+  note("the disk of " + node + " hangs for " + std::to_string(time / 1000) + " ms");
+  history_.begin(Outage::disk_stall, node, time);
+  disk(node).hang(time);
 }
 
 // ---------------------------------------------------------------- clocks
@@ -149,7 +164,6 @@ void Combined::disturb_clocks() {
 
 void Combined::crash_and_restart(const std::string& node) {
   if (find(node) == nullptr) return;
-  exact_ = exact_ && (names_.size() == 1 || (plan_.config.session_copies == 0 && !plan_.wandering));
   crash(node);
   scheduler.after(up_to(random_.percent(70) ? 500_ms : 8_s), [this, node] {
     start(node);
@@ -173,24 +187,19 @@ void Combined::next_overlapping_fault() {
     for (const std::string& each : names_) crash_and_restart(each);
     return;
   }
-  if (dice < 62) {
-    exact_ = exact_ && names_.size() == 1;
-    return stop_and_restart(node);
-  }
+  if (dice < 62) return stop_and_restart(node);
   if (dice < 72) return serving(node) != nullptr ? make_unreachable(node, up_to(12_s)) : void();
   ++outcome_.faults;
-  if (dice < 77) {
-    const Micros time = up_to(12_s);
-    // A client that moves waits five seconds for its queue to be read, and then starts a second session.
-    if (plan_.wandering && names_.size() > 1 && time > 4_s) expect_duplicates();
-    return disk(node).hang(time);
+  if (dice < 77) return stall_disk(node, up_to(12_s));
+  if (dice < 94) {
+    history_.begin(Outage::slowness, node);
+    return disk(node).set_delay(random_.percent(50) ? 1_ms : 60_ms);
   }
-  if (dice < 94) return disk(node).set_delay(random_.percent(50) ? 1_ms : 60_ms);
   note("the disk of " + node + " is full");
-  // A rule's delayed copy is then refused after the original was routed, and MQTT 3 clients publish again.
-  if (plan_.republishing && plan_.delaying) expect_duplicates();
+  const Micros time = up_to(12_s);
+  history_.begin(Outage::disk_full, node, time);
   disk(node).set_full(true);
-  scheduler.after(up_to(12_s), [this, node] { disk(node).set_full(false); });
+  scheduler.after(time, [this, node] { disk(node).set_full(false); });
 }
 
 // ---------------------------------------------------------------- one fault at a time
@@ -204,7 +213,7 @@ bool Combined::all_are_replicated() {
 
 void Combined::return_with(const std::string& node, const Disk::Rows& rows) {
   note(node + " will return with " + std::to_string(rows.size()) + " rows");
-  disks_survive_ = false;
+  disk_lost_at_ = scheduler.now_us();
   crash(node);
   disk(node).restore(rows);
   const Micros away = up_to(random_.percent(50) ? 100_ms : 1500_ms);
@@ -217,6 +226,7 @@ void Combined::next_single_fault() {
   scheduler.after(up_to(1_s), [this] { next_single_fault(); });
   if (scheduler.now_us() < calm_at_ || names_.size() < 2 || !all_are_replicated()) return;
   if (outcome_.faults != 0 && scheduler.now_us() < calm_at_ + lease_wait(plan_)) return;
+  history_.losses_are_repaired();
   if (outcome_.faults == 0) faults_until_ += lease_wait(plan_);
   const std::string node = clients_[random_.below(clients_.size())].node;
   if (find(node) == nullptr) return;

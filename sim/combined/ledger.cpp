@@ -49,40 +49,27 @@ bool Ledger::matches(MessageId message, Subscriptions subscription) const {
   return message < entries_.size() && (matching(entries_[message].publication.topic) & subscription) != 0;
 }
 
-void Ledger::retransmit(const std::string& publisher) {
-  for (Entry& entry : entries_) {
-    if (entry.acknowledged_at < 0 && entry.publication.publisher == publisher) entry.retransmitted = true;
-  }
-}
-
-bool Ledger::owe_retransmissions(MessageId message, Subscriptions to) {
-  const Publication& first = entries_[message].publication;
-  if (!entries_[message].retransmitted || first.qos != mqtt::QoS::at_least_once) return false;
-  for (MessageId later = message + 1; later < entries_.size(); ++later) {
-    Entry& entry = entries_[later];
-    const Publication& other = entry.publication;
-    const bool follows =
-        other.publisher == first.publisher && other.topic == first.topic && other.qos == first.qos;
-    if (!follows || !other.is_ordered() || other.retain || (entry.received & to) == 0) continue;
-    if (!entry.retransmitted) return false;
-    entry.received &= ~to;
-  }
-  return true;
+void Ledger::retransmit(MessageId message, const std::string& node, Micros now) {
+  entries_[message].retransmitted = true;
+  entries_[message].last_sent_at = now;
+  send_to(message, node);
 }
 
 void Ledger::cancel(Subscriptions subscription) {
   for (Entry& entry : entries_) entry.owed &= ~subscription;
 }
 
-std::uint64_t Ledger::check(CountedLosses counted, std::vector<std::string>& violations) const {
+std::uint64_t Ledger::check(CountedLosses counted, const MayExpire& may_expire,
+                            std::vector<std::string>& violations) const {
   std::uint64_t owed = 0;
   for (MessageId message = 0; message < entries_.size(); ++message) {
     const Entry& entry = entries_[message];
     if (entry.acknowledged_at < 0) continue;
     owed += static_cast<std::uint64_t>(std::popcount(entry.owed));
     // One count of an expired message may stand for all subscribers of a worker.
-    if (entry.publication.expiry_s != mqtt::no_message_expiry && counted.expired != 0) continue;
+    const bool expires = entry.publication.expiry_s != mqtt::no_message_expiry && counted.expired != 0;
     for (Subscriptions missing = entry.owed & ~entry.received; missing != 0; missing &= missing - 1) {
+      if (expires && may_expire(entry, Subscriptions{1} << std::countr_zero(missing))) continue;
       const Subscription& creditor = subscriptions_[static_cast<std::size_t>(std::countr_zero(missing))];
       if (creditor.small_queue && counted.evicted != 0) {
         --counted.evicted;

@@ -2,6 +2,8 @@
 // Which subscription is owed which message, and what it has received.
 
 #include <cstdint>
+#include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,7 +33,13 @@ class Ledger {
     Subscriptions received = 0;
     Micros published_at = 0;
     Micros acknowledged_at = -1;
+    Micros last_sent_at = 0;
+    std::set<std::string> sent_to{};  ///< nodes
     bool retransmitted = false;
+    bool maybe_refused = false;  ///< and then accepted as a retransmission, after later messages
+
+    /// Order is that of acceptance.
+    bool has_place_in_order() const { return acknowledged_at >= 0 && !maybe_refused; }
   };
 
   /// Members of a group give the same name.
@@ -44,17 +52,18 @@ class Ledger {
   bool receive(MessageId message, Subscriptions by);
   bool matches(MessageId message, Subscriptions subscription) const;
   void forgive(MessageId message) { entries_[message].owed = 0; }
-  /// The publisher has reconnected, and sends its unacknowledged messages again.
-  void retransmit(const std::string& publisher);
-  /// A QoS 1 transmission that was never acknowledged may arrive early. The retransmissions that follow
-  /// `message` are then still owed, in order. False: another message has overtaken it.
-  bool owe_retransmissions(MessageId message, Subscriptions to);
-  void waive_order(MessageId message) { entries_[message].publication.publisher.clear(); }
+  /// The publisher has reconnected, and sends an unacknowledged message again.
+  void retransmit(MessageId message, const std::string& node, Micros now);
+  void send_to(MessageId message, const std::string& node) { entries_[message].sent_to.insert(node); }
+  void suspect_refusal(MessageId message) { entries_[message].maybe_refused = true; }
   /// The subscription has ended with its session, and is owed nothing any more.
   void cancel(Subscriptions subscription);
 
+  /// Whether the message can have waited for the subscription until it expired.
+  using MayExpire = std::function<bool(const Entry&, Subscriptions)>;
   /// Appends a line for each unexcused debt. Returns the number of deliveries that were owed.
-  std::uint64_t check(CountedLosses counted, std::vector<std::string>& violations) const;
+  std::uint64_t check(CountedLosses counted, const MayExpire& may_expire,
+                      std::vector<std::string>& violations) const;
   const std::vector<Entry>& entries() const { return entries_; }
 
  private:

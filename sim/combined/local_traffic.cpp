@@ -8,7 +8,7 @@ LocalTraffic::LocalTraffic(const std::shared_ptr<Process>& process,
                            std::function<void(const std::string&)> violated)
     : violated_(std::move(violated)) {
   const std::string name = "local/" + process->name();
-  const Device::Listener listener{[this](MessageId message) { received_ = message; },
+  const Device::Listener listener{[this](MessageId message, bool) { received_ = message; },
                                   [this](MessageId message) { acknowledged_ = message; }, [] {}, violated_};
   device_ = std::make_shared<Device>(name, mqtt::Version::v5, name, listener);
   device_->settings.persistent = false;

@@ -91,7 +91,6 @@ void Minority::outlast_autoclean(Combined& run) {
 
 /// The nodes that return are most of the members, but the last node has gone on without them.
 void Minority::scale_in_and_return_apart(Combined& run) {
-  run.expect_duplicates();
   const std::vector<std::string> stopped(run.nodes().begin() + 1, run.nodes().end());
   for (const std::string& node : stopped) {
     run.stop(node);
@@ -104,7 +103,6 @@ void Minority::scale_in_and_return_apart(Combined& run) {
 }
 
 void Minority::restart_all(Combined& run) {
-  run.expect_duplicates();
   const Micros spread = run.random_.percent(50) ? 10_ms : 2_s;
   for (const std::string& node : run.nodes()) {
     run.stop(node);
@@ -117,8 +115,7 @@ void Minority::restart_all(Combined& run) {
 }
 
 void Minority::recover_last_node(Combined& run) {
-  run.expect_duplicates();
-  run.disks_survive_ = false;
+  run.disk_lost_at_ = run.scheduler.now_us();
   for (; run.names_.size() > 1; run.names_.pop_back()) run.crash(run.names_.back());
   run.wait(6_s);
   expect_serving(run, 0);

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
+
 #include "sim/combined/queues.hpp"
 
 namespace meshmq::sim {
@@ -102,16 +104,35 @@ constexpr Feature all_features[] = {
     {"clocks", 25, [](Plan& p, Random&) { p.clocks = true; }, nullptr},
 };
 
-FaultKind draw_faults(const std::string& wanted, Random& random) {
+/// These are drawn from a random stream of their own.
+constexpr Feature variations[] = {
+    {"resubscribe", 40, [](Plan& p, Random&) { p.resubscribing = true; }, nullptr},
+    {"limited_rate", 20, [](Plan& p, Random& r) { p.link_bytes_per_s = 200'000 << r.below(4); }, nullptr},
+};
+
+void draw_features(std::span<const Feature> features, const PlanRequest& request, Plan& plan,
+                   Random& random) {
+  for (const Feature& feature : features) {
+    const bool chosen = request.features.empty() ? random.percent(feature.percent)
+                                                 : std::ranges::count(request.features, feature.name) != 0;
+    if (!chosen && std::ranges::count(request.with, feature.name) == 0) continue;
+    if (std::ranges::count(request.without, feature.name) != 0) continue;
+    plan.features.push_back(&feature);
+    if (feature.prepare != nullptr) feature.prepare(plan, random);
+  }
+}
+
+FaultKind draw_faults(const std::string& wanted, Random& random, Random& variation) {
   const std::vector<std::string> names = fault_kind_names();
   if (!wanted.empty()) return static_cast<FaultKind>(std::ranges::find(names, wanted) - names.begin());
+  if (variation.percent(10)) return FaultKind::maintenance;
   if (random.percent(10)) return FaultKind::none;
   if (random.percent(12)) return FaultKind::troubles;
   return random.percent(45) ? FaultKind::crashes : FaultKind::losses;
 }
 
 std::size_t draw_nodes(FaultKind faults, Random& random) {
-  if (faults == FaultKind::troubles) return 3 + random.percent(25);
+  if (faults >= FaultKind::troubles) return 3 + random.percent(25);
   if (faults != FaultKind::losses) return 1 + random.below(4);
   return 3 + (random.percent(70) ? 0 : random.below(random.percent(85) ? 3 : 7));
 }
@@ -135,27 +156,23 @@ void add_zones(Plan& plan, Random& random) {
 std::vector<std::string> feature_names() {
   std::vector<std::string> names;
   for (const Feature& feature : all_features) names.emplace_back(feature.name);
+  for (const Feature& feature : variations) names.emplace_back(feature.name);
   return names;
 }
 
 std::vector<std::string> fault_kind_names() {
-  return {"none", "crashes", "losses", "troubles"};
+  return {"none", "crashes", "losses", "troubles", "maintenance"};
 }
 
-Plan draw_plan(const PlanRequest& request, Random& random) {
+Plan draw_plan(const PlanRequest& request, Random& random, Random& variation) {
   Plan plan;
-  plan.faults = draw_faults(request.faults, random);
+  plan.faults = draw_faults(request.faults, random, variation);
   plan.nodes = request.nodes != 0 ? request.nodes : draw_nodes(plan.faults, random);
   plan.config.session_copies = plan.faults >= FaultKind::losses ? 1 + random.percent(20) : random.below(3);
   if (request.replicas) plan.config.session_copies = *request.replicas;
   plan.config.store_commit_delay = Duration(2);
-  for (const Feature& feature : all_features) {
-    const bool chosen = request.features.empty() ? random.percent(feature.percent)
-                                                 : std::ranges::count(request.features, feature.name) != 0;
-    if (!chosen && std::ranges::count(request.with, feature.name) == 0) continue;
-    plan.features.push_back(&feature);
-    if (feature.prepare != nullptr) feature.prepare(plan, random);
-  }
+  draw_features(all_features, request, plan, random);
+  draw_features(variations, request, plan, variation);
   for (std::uint64_t left = 2 + random.below(2); left > 0; --left)
     plan.clients.push_back({any_topic(random)});
   add_zones(plan, random);

@@ -14,10 +14,11 @@
 namespace meshmq::sim {
 
 enum class FaultKind : std::uint8_t {
-  none,      ///< latency is bounded
-  crashes,   ///< overlapping crashes, stops, partitions and disk trouble; every disk survives
-  losses,    ///< one fault at a time, while all journals are replicated; nodes and disks are lost too
-  troubles,  ///< one lasting fault, which must stay local: see Troubles
+  none,         ///< latency is bounded
+  crashes,      ///< overlapping crashes, stops, partitions and disk trouble; every disk survives
+  losses,       ///< one fault at a time, while all journals are replicated; nodes and disks are lost too
+  troubles,     ///< one lasting fault, which must stay local: see Troubles
+  maintenance,  ///< restarts, stops of the whole cluster and large moves: see Maintenance
 };
 
 struct ClientPlan {
@@ -47,10 +48,9 @@ struct Publication {
   bool through_bridge = false;
   std::string publisher{};  ///< empty unless a client sends it as a PUBLISH
 
-  /// An expired message can come back, as a duplicate or from the disk.
-  bool is_ordered() const {
-    return !publisher.empty() && delay_s == 0 && expiry_s == mqtt::no_message_expiry;
-  }
+  std::size_t padding = 0;  ///< more bytes of payload, through the API
+
+  bool is_ordered() const { return !publisher.empty() && delay_s == 0; }
 };
 
 struct Plan;
@@ -80,8 +80,10 @@ struct Plan {
   bool clocks = false;          ///< wall clocks drift and jump
   bool shipped_limits = false;  ///< zone.*.max_mqueue_len is not set
   bool republishing = false;
-  bool delaying = false;         ///< rules delay what they republish
-  bool restricted_zone = false;  ///< the default zone, which no client uses, would lose messages
+  bool resubscribing = false;         ///< clients change their subscriptions and Subscription Identifiers
+  std::int64_t link_bytes_per_s = 0;  ///< 0: no limit
+  bool delaying = false;              ///< rules delay what they republish
+  bool restricted_zone = false;       ///< the default zone, which no client uses, would lose messages
 
   std::uint16_t zone_of(const ClientPlan& client, const broker::Config& zones) const;
   Publication next_publication(Random& random) const;
@@ -95,9 +97,11 @@ struct PlanRequest {
   std::size_t nodes = 0;
   std::optional<std::size_t> replicas{};
   std::vector<std::string> with{};  ///< in addition to the random features
+  std::vector<std::string> without{};
 };
 
-Plan draw_plan(const PlanRequest& request, Random& random);
+/// A seed that draws nothing from `variation` runs as if those features did not exist.
+Plan draw_plan(const PlanRequest& request, Random& random, Random& variation);
 std::vector<std::string> feature_names();
 std::vector<std::string> fault_kind_names();
 

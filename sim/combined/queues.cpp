@@ -1,5 +1,9 @@
 #include "sim/combined/queues.hpp"
 
+#include <fmt/format.h>
+
+#include "base/hash.hpp"
+#include "broker/contract/lane_name.hpp"
 #include "broker/queues/queues.hpp"
 
 namespace meshmq::sim {
@@ -30,6 +34,10 @@ void add_queue(Plan& plan, Random& random) {
 
 bool consumes_queue(const ClientPlan& client) {
   return client.filter.starts_with("$queue/jobs") || client.filter.starts_with("$share/jobs/");
+}
+
+std::string job_lane() {
+  return broker::queue_lane(fmt::format("jobs/{:016x}/0", hash_bytes(job_filter)));
 }
 
 bool rejects_job(const ClientPlan& client, std::uint64_t message) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/combined/combined.hpp"
+#include "sim/combined/maintenance.hpp"
 #include "sim/combined/minority.hpp"
 #include "sim/combined/troubles.hpp"
 
@@ -93,7 +94,6 @@ void lose_node_promptly(Combined& run) {
 void crash_before_learning_of_failover(Combined& run) {
   const std::string node = run.node_of(0);
   const std::string uninvolved = node_after(run, node, 2);
-  run.expect_duplicates();
   run.take_offline(0, 5_s);
   run.crash(uninvolved);
   run.wait(500_ms);
@@ -300,7 +300,6 @@ void stop_beside_silent_partition(Combined& run) {
 /// Fallbacks are refused while the hints for a missing node are full, and their subscriber moves meanwhile.
 void move_while_fallbacks_wait(Combined& run) {
   const std::string missing = node_after(run, run.node_of(0), 2);
-  run.expect_duplicates();
   run.take_sinks_down(7_s);
   run.wait(2_s);
   for (const std::string& node : run.nodes()) run.crash(node);
@@ -316,7 +315,6 @@ void move_while_fallbacks_wait(Combined& run) {
 /// The promotion outlasts the time for which peers store hints for any node that starts.
 void return_during_slow_promotion(Combined& run) {
   const std::string node = run.node_of(0);
-  run.expect_duplicates();
   run.take_offline(0, 32_s);
   run.wait(500_ms);
   run.disk(node_after(run, node, 1)).hang_next_read(28_s);
@@ -330,12 +328,11 @@ void return_during_slow_promotion(Combined& run) {
 void restart_with_request_pending(Combined& run) {
   const std::string owner = run.nodes()[0];
   const std::string requester = run.nodes()[1];
-  run.expect_duplicates();
   for (const std::size_t client : {0, 1, 2}) run.visit(client, owner, true);
   run.wait(6_s);
   for (const std::size_t client : {0, 1}) run.take_offline(client, 20_s);
   run.wait(3_s);
-  run.disk(owner).hang(3_s);
+  run.stall_disk(owner, 3_s);
   for (const std::size_t client : {0, 1}) {
     run.crash(requester);
     run.start(requester);
@@ -351,7 +348,6 @@ void restart_with_request_pending(Combined& run) {
 void crash_after_empty_start(Combined& run) {
   const std::string node = run.node_of(0);
   const std::string absent = node_after(run, node, 2);
-  run.expect_duplicates();
   run.crash(absent);
   run.wait(1_s + run.up_to(100_ms));
   run.crash(node);
@@ -424,6 +420,50 @@ void isolate_bystander(Combined& run) {
 template <void (Troubles::*Trouble)()>
 void suffer(Combined& run) {
   (Troubles(run).*Trouble)();
+}
+
+template <void (Maintenance::*Procedure)()>
+void maintain(Combined& run) {
+  (Maintenance(run).*Procedure)();
+}
+
+void keep_moving(Combined& run) {
+  for (std::size_t step = 0; step < 20; ++step) {
+    run.move_client(step % 2);
+    run.wait(250_ms);
+  }
+}
+
+/// More messages are buffered than a session remembers IDs, and its replica is promoted.
+void fail_over_with_long_buffer(Combined& run) {
+  const std::string node = run.node_of(0);
+  run.stop_publishing();
+  run.wait(2_s);
+  run.power_off(node, 16_s);
+  run.wait(9_s);
+  for (const char* topic : {"t/0", "t/1"}) run.submit_many({topic, mqtt::QoS::exactly_once}, 200);
+  run.wait(1_s);
+  run.visit(0, node_after(run, node, 1), true);
+  run.wait(7_s);
+}
+
+std::vector<Regression> maintenance_regressions() {
+  return {
+      {"new_identifier_after_move", {{"resubscribe", "qos2"}, "none", 3}, keep_moving},
+      {"buffer_beyond_id_bounds", {{"few_ids"}, "losses", 3, 1}, fail_over_with_long_buffer},
+      {"handover_on_narrow_links",
+       {{"pause_minority"}, "maintenance", 3, 1},
+       maintain<&Maintenance::hand_over_large_queues>},
+      {"moves_on_narrow_links",
+       {{"pause_minority"}, "maintenance", 3, 1},
+       maintain<&Maintenance::move_large_queues>},
+      {"last_disk_lost",
+       {{"qos2"}, "maintenance", 3},
+       maintain<&Maintenance::stop_cluster_and_lose_last_disk>},
+      {"minority_last_disk_lost",
+       {{"pause_minority", "qos2"}, "maintenance", 3},
+       maintain<&Maintenance::stop_cluster_and_lose_last_disk>},
+  };
 }
 
 std::vector<Regression> minority_regressions() {
@@ -510,6 +550,7 @@ std::vector<Regression> regressions() {
        resume_with_due_messages},
   };
   for (const Regression& one : minority_regressions()) all.push_back(one);
+  for (const Regression& one : maintenance_regressions()) all.push_back(one);
   return all;
 }
 

@@ -59,8 +59,7 @@ void Troubles::watch_at_leisure(Micros time) {
 void Troubles::slow_link() {
   run_.note("the links to " + node_ + " are slow");
   const Micros time = 6_s + run_.up_to(10_s);
-  // A move waits three seconds for what is in transit to the former owner.
-  if (run_.plan_.wandering) run_.expect_duplicates();
+  run_.history_.begin(Outage::slow_link, node_, time);
   for (int links = 0; links < 2; ++links)
     run_.network_.throttle(other_node(), node_, 20 + run_.up_to(400), time);
   watch(2_s);
@@ -68,11 +67,9 @@ void Troubles::slow_link() {
 }
 
 void Troubles::hanging_disk() {
-  run_.note("the disk of " + node_ + " hangs");
   local_.erase(node_);
-  run_.expect_duplicates();
   const Micros time = 29_s + run_.up_to(25_s);
-  run_.disk(node_).hang(time);
+  run_.stall_disk(node_, time);
   watch_at_leisure(time - 1_s);
   const node::ControlStats stats = run_.find(node_)->control().stats();
   const bool is_linked = run_.find(node_)->linked(other_node());
@@ -128,7 +125,6 @@ void Troubles::leave() {
   // The last two members of three are no majority if one of them is down.
   if (run_.plan_.config.pauses_minority() && run_.nodes().size() == 3) local_.clear();
   local_.erase(absent);
-  run_.expect_duplicates();
   const Micros outage = 10_s + run_.up_to(10_s);
   run_.calm_at_ = run_.scheduler.now_us() + outage + 1_s;
   run_.power_off(absent, outage);
@@ -141,6 +137,7 @@ void Troubles::evacuate_and_leave() {
   const std::shared_ptr<Process> process = run_.find(node_);
   std::erase(run_.names_, node_);
   run_.stopping_.insert(node_);
+  run_.history_.begin(Outage::stop, node_);
   process->with_control([](node::Control& control, Now now) { (void)control.evacuation().evacuate(0, now); });
   if (!watch_until([&] { return process->control().evacuation().status().done; }))
     run_.violated(node_ + " is never evacuated");
@@ -151,7 +148,8 @@ void Troubles::evacuate_and_leave() {
   if (!watch_until([&] { return process->control().status().running_nodes.size() == 1; }))
     run_.violated(node_ + " never leaves");
   watch(500_ms);
-  run_.crash(node_);
+  run_.end_process(node_);
+  run_.history_.end_cause(Outage::stop, node_);
 }
 
 void Troubles::backlog() {
@@ -160,13 +158,9 @@ void Troubles::backlog() {
   local_.erase(node_);
   run_.power_off(node_, 12_s);
   run_.move_client(subscriber);
-  const Publication publication{.topic = run_.clients_.back().plan.filter, .through_api = true};
   // Those that are offered to the failed node are not published.
-  for (std::size_t left = 1100 * run_.nodes().size() / (run_.nodes().size() - 1); left > 0; --left) {
-    const MessageId message = run_.ledger_.add(publication);
-    run_.ledger_.publish(message, run_.existing_subscriptions(), run_.scheduler.now_us());
-    run_.submit(message, publication.topic);
-  }
+  run_.submit_many({run_.clients_.back().plan.filter},
+                   1100 * run_.nodes().size() / (run_.nodes().size() - 1));
   watch_at_leisure(13_s);
 }
 

@@ -24,6 +24,8 @@ void Combined::log(const std::string& node, LogLevel level, std::string_view tex
   const bool expected = (!verifiable_ || last_crash_ != 0 || plan_.clocks) &&
                         text.find("found that shared tables differ") != std::string_view::npos;
   const bool fences = text.starts_with("A disk write has hung") && disk(node).hangs();
+  const bool only_load = !history_.any(~(Outage::stop | Outage::slowness), {});
+  if (only_load && text.ends_with("has not renewed its lease")) level = LogLevel::error;
   Scenario::log(node, expected || fences ? LogLevel::warning : level, text);
 }
 

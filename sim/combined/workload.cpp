@@ -25,11 +25,13 @@ void Combined::add_client(const ClientPlan& plan) {
   const std::string id = fmt::format("d{}", clients_.size());
   Client& client = clients_.emplace_back(Client{plan, any_node()});
   const Device::Listener listener{
-      [this, &client](MessageId message) { received(client, message); },
+      [this, &client](MessageId message, bool retained) { received(client, message, retained); },
       [this, &client](MessageId message) { acknowledged(client, message); },
-      [this, id] { exact_ ? violated(id + " lost its session") : note(id + " begins a new session"); },
+      [this, &client] { lost_session(client); },
       [this, id](const std::string& what) { violated(id + " " + what); },
-      [this, &client] { connected(client); }};
+      [this, &client] { connected(client); },
+      [this, &client] { client.subscribed_at = std::min(client.subscribed_at, scheduler.now_us()); },
+      [this, &client](MessageId message) { ledger_.retransmit(message, client.node, scheduler.now_us()); }};
   const bool v5 = plan.role == ClientPlan::Role::transient || random_.percent(50);
   client.device =
       std::make_shared<Device>(id, v5 ? mqtt::Version::v5 : mqtt::Version::v3_1_1, plan.filter, listener);
@@ -45,6 +47,7 @@ void Combined::add_client(const ClientPlan& plan) {
   if (v5) settings.rejects = std::bind_front(rejects_job, plan);
   settings.clean_start = !settings.persistent && plan.role != ClientPlan::Role::transient;
   if (plan.role == ClientPlan::Role::clean) settings.subscription_qos = mqtt::QoS::at_least_once;
+  if (plan_.resubscribing) add_second_subscription(client);
   if (plan.role != ClientPlan::Role::will) return;
   settings.will_topic = fmt::format("t/{}", random_.below(2));
   settings.will = ledger_.add({settings.will_topic});
@@ -55,9 +58,11 @@ void Combined::act() {
   Client& client = clients_[random_.below(clients_.size())];
   if (client.gone) return;
   if (client.device->idle()) return connect(client);
+  if (client.device->is_served()) client.online.back().end = scheduler.now_us();
   if (over_ || quiet_ || !publishing_ || !client.device->ready()) return;
   const bool transient = client.plan.role == ClientPlan::Role::transient;
   if (disconnecting_ && random_.percent(transient ? 30 : 4)) return disconnect(client);
+  change_subscriptions(client);
   const bool publishes = !transient && client.plan.role != ClientPlan::Role::will;
   if (publishes && client.device->in_flight() < publish_window) publish(client);
 }
@@ -79,14 +84,24 @@ void Combined::connect(Client& client) {
 }
 
 /// A client that has missed a refusal sends that message again, after later ones that were accepted.
-void Combined::connected(const Client& client) {
+void Combined::connected(Client& client) {
   if (outcome_.faults == 0) bound_latency(client, "CONNACK", client.connecting_since, latency_max);
-  ledger_.retransmit(client.device->id());
+  history_.locate(client.device->id());
+  client.online.push_back({scheduler.now_us(), scheduler.now_us()});
   const std::uint64_t refused = counted().refused;
   for (const auto& [message, refused_before] : client.refusable) {
     if (refused != refused_before && ledger_.entries()[message].acknowledged_at < 0)
-      ledger_.waive_order(message);
+      ledger_.suspect_refusal(message);
   }
+}
+
+void Combined::lost_session(Client& client) {
+  const std::string& id = client.device->id();
+  const Excuse excuse = excuses_.for_new_session(id, {client.connecting_since, scheduler.now_us()});
+  excuse.empty() ? violated(id + " lost its session")
+                 : note(fmt::format("{} begins a new session: {}", id, excuse));
+  history_.second_session(id);
+  client.second.change.end = Span::open;
 }
 
 void Combined::disconnect(Client& client) {
@@ -115,6 +130,7 @@ void Combined::visit(std::size_t client, const std::string& node, bool persisten
   visitor.visited.insert(node);
   visitor.connecting_since = scheduler.now_us();
   visitor.device->settings.persistent = persistent;
+  visitor.device->settings.zone = plan_.zone_of(visitor.plan, configs_[node].broker);
   visitor.device->connect(find(node));
 }
 
@@ -138,6 +154,7 @@ Ledger::Subscriptions Combined::existing_subscriptions() const {
   for (const Client& client : clients_) {
     const bool promised = has_durable_session(client.plan) || plan_.faults == FaultKind::none;
     if (promised && client.device->subscribed()) existing |= client.subscription;
+    if (is_in_force(client.second)) existing |= client.second.subscription;
   }
   return existing;
 }
@@ -171,7 +188,17 @@ void Combined::publish(Client& client) {
                      static_cast<int>(publication.qos)));
   if (client.device->version() == mqtt::Version::v5)
     client.refusable.emplace_back(message, counted().refused);
+  ledger_.send_to(message, client.node);
   client.device->publish(message, topic, publication.qos, publication.retain, publication.expiry_s);
+}
+
+void Combined::submit_many(Publication publication, std::size_t count) {
+  publication.through_api = true;
+  for (; count > 0; --count) {
+    const MessageId message = ledger_.add(publication);
+    ledger_.publish(message, existing_subscriptions(), scheduler.now_us());
+    submit(message, publication.topic);
+  }
 }
 
 void Combined::submit(MessageId message, const std::string& topic) {
@@ -179,13 +206,14 @@ void Combined::submit(MessageId message, const std::string& topic) {
   if (process == nullptr) return;
   const Publication publication = ledger_.entries()[message].publication;
   note(fmt::format("the API of {} publishes {} to {}", process->name(), message, topic));
+  ledger_.send_to(message, process->name());
   const auto done = [this, message, qos = publication.qos](broker::PublishRefusal refusal, Now) {
     if (refusal != broker::PublishRefusal::none || qos == mqtt::QoS::at_most_once) return;
     note(fmt::format("{} is acknowledged", message));
     ledger_.acknowledge(message, scheduler.now_us());
   };
   process->with_control([&](node::Control& control, Now now) {
-    const std::string payload = Device::payload_of(message);
+    const std::string payload = Device::payload_of(message, publication.padding);
     const mqtt::MessagePtr made = mqtt::Message::make({.topic = topic,
                                                        .payload = payload,
                                                        .qos = publication.qos,
@@ -210,21 +238,23 @@ void Combined::acknowledged(const Client& client, MessageId message) {
                   acknowledgement_max_);
 }
 
-void Combined::check_order(const Client& client, MessageId message) {
+void Combined::record(const Client& client, MessageId message, Ledger::Subscriptions subscription) {
   const Publication& publication = ledger_.entries()[message].publication;
-  if (!publication.is_ordered()) return;
-  if (client.plan.role != ClientPlan::Role::persistent || client.plan.small_queue) return;
-  // After an outage, the buffers of different nodes are merged by the time of acceptance.
-  if (plan_.clocks && outcome_.faults != 0) return;
-  MessageId& newest =
-      newest_[{client.subscription, publication.publisher, publication.topic, publication.qos}];
-  const bool acknowledged = ledger_.entries()[message].acknowledged_at >= 0;
-  if (message < newest && message >= client.ordered_from && acknowledged && exact_) {
-    if (outcome_.faults == 0 || !ledger_.owe_retransmissions(message, client.subscription))
-      return violated(fmt::format("{} receives {} after {}", client.device->id(), message, newest));
-    newest = message;
-  }
-  newest = std::max(newest, message);
+  const bool job = is_ordered_job(plan_, client.plan, message);
+  if (!job && (client.plan.role != ClientPlan::Role::persistent || !client.plan.source.empty())) return;
+  const bool shared = !job && topic::is_shared(client.plan.filter);
+  const Micros second_since = client.second.wanted ? client.second.change.end : Span::open;
+  deliveries_.push_back(
+      {.message = message,
+       .subscription = subscription,
+       .client = client.device->id(),
+       .session = job ? job_lane() : client.device->id(),
+       .at = scheduler.now_us(),
+       .subscribed_at = subscription == client.subscription ? client.subscribed_at : second_since,
+       .shared = shared,
+       .small_queue = client.plan.small_queue,
+       .once = !job && publication.qos == mqtt::QoS::exactly_once,
+       .ordered = !shared && publication.is_ordered()});
 }
 
 /// The other side of a partition may presume the client dead, and tell its own subscribers and rules.
@@ -241,28 +271,23 @@ void Combined::check_will(const Client& receiver, MessageId message) {
   }
 }
 
-void Combined::received(const Client& client, MessageId message) {
+void Combined::received(const Client& client, MessageId message, bool retained) {
   ++outcome_.delivered;
   if (verbose_) note(fmt::format("{}@{} receives {}", client.device->id(), client.node, message));
-  if (!ledger_.matches(message, client.subscription))
+  const bool by_second = ledger_.matches(message, client.second.subscription);
+  if (!by_second && !ledger_.matches(message, client.subscription))
     return violated(fmt::format("{} receives {} without a subscription", client.device->id(), message));
   check_will(client, message);
-  const bool first = ledger_.receive(message, client.subscription);
+  if (by_second) check_unsubscribed(client, message);
+  const Ledger::Subscriptions subscription = by_second ? client.second.subscription : client.subscription;
+  const bool first = ledger_.receive(message, subscription);
+  // A retained message is delivered again with every SUBSCRIBE.
+  if (retained) return;
+  record(client, message, subscription);
   const Ledger::Entry& entry = ledger_.entries()[message];
-  const Publication& publication = entry.publication;
-  if (first && is_ordered_job(plan_, client.plan, message)) check_order(client, message);
-  // Nothing is promised about messages from before a subscription.
-  if (client.plan.late && (entry.owed & client.subscription) == 0) return;
-  // A retained message is delivered again with every new subscription.
-  if (publication.retain || !client.plan.source.empty()) return;
-  const bool healthy = outcome_.faults == 0;
-  const bool shared = topic::is_shared(client.plan.filter);
-  const bool once =
-      publication.qos == mqtt::QoS::exactly_once && client.plan.role == ClientPlan::Role::persistent;
-  if (!first && once && (shared || publication.delay_s != 0 ? healthy : exact_))
-    violated(fmt::format("{} receives {} twice at QoS 2", client.device->id(), message));
-  if (first && !shared) check_order(client, message);
-  if (first && healthy && !shared && publication.delay_s == 0 && entry.acknowledged_at >= 0)
+  const bool direct =
+      client.plan.source.empty() && !topic::is_shared(client.plan.filter) && entry.publication.delay_s == 0;
+  if (first && direct && outcome_.faults == 0 && entry.acknowledged_at >= 0)
     bound_latency(client, "a message", entry.acknowledged_at, latency_max);
 }
 

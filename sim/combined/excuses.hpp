@@ -1,0 +1,59 @@
+#pragma once
+// The exceptions of docs/operate/guarantees.md, each as a condition on a single delivery.
+
+#include <string>
+#include <string_view>
+
+#include "sim/combined/history.hpp"
+#include "sim/combined/ledger.hpp"
+
+namespace meshmq::sim {
+
+struct Delivery {
+  MessageId message = 0;
+  Ledger::Subscriptions subscription = 0;
+  std::string client;
+  std::string session;  ///< that queued the message: the client's own, or the lane of a work queue
+  Micros at = 0;
+  Micros subscribed_at = 0;  ///< the time of the SUBACK
+  bool shared = false;
+  bool small_queue = false;
+  bool once = false;     ///< it is promised exactly once
+  bool ordered = false;  ///< it is promised in order
+};
+
+/// The name of an exception; empty: the guarantee applies.
+using Excuse = std::string_view;
+
+/// An excuse depends on what happened while a message was on its way, and not on whether the guarantee was
+/// broken. So the deliveries without one are those that were really checked.
+class Excuses {
+ public:
+  Excuses(const Plan& plan, const Ledger& ledger, const History& history)
+      : plan_(plan), ledger_(ledger), history_(history) {}
+
+  /// Why the message may come again after this delivery.
+  Excuse for_duplicate(const Delivery& delivery) const;
+  /// Why the message `later` of the same publisher may have come before this delivery.
+  Excuse for_overtaking(const Delivery& delivery, MessageId later) const;
+  Excuse for_new_session(const std::string& client_id, Span connecting) const;
+  /// Why a change of subscriptions may not hold.
+  Excuse for_undone_change(const std::string& client_id, Span since) const;
+
+ private:
+  Span transit(const Delivery& delivery) const;
+  /// The kinds of outages behind which a node keeps serving.
+  unsigned splits() const;
+  bool had_two_sessions(const std::string& client_id, Span when) const;
+  bool failed_with_replica(const std::string& client_id, Span when) const;
+  bool move_was_interrupted(const std::string& client_id, Span when) const;
+  bool failed_with_buffer(const Ledger::Entry& entry, Span when) const;
+  bool buffers_are_not_merged(Span when) const;
+  Excuse of_sessions(const Delivery& delivery) const;
+
+  const Plan& plan_;
+  const Ledger& ledger_;
+  const History& history_;
+};
+
+}  // namespace meshmq::sim

@@ -1,0 +1,101 @@
+#pragma once
+// When nodes and links were failing, and where the sessions were: the facts on which excuses depend.
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/process.hpp"
+
+namespace meshmq::sim {
+
+struct Span {
+  static constexpr Micros open = INT64_MAX / 2;
+
+  Micros begin = 0;
+  Micros end = open;
+
+  bool overlaps(Span other) const { return begin <= other.end && other.begin <= end; }
+  bool contains(Micros time) const { return overlaps({time, time}); }
+  Span widened(Micros before, Micros after) const { return {begin - before, end + after}; }
+};
+
+struct Outage {
+  /// Bits, so that a query can name several.
+  enum Kind : unsigned {
+    crash = 1,
+    stop = 2,
+    partition = 4,  ///< of one link, or of all links of a suspended process
+    slow_link = 8,
+    disk_stall = 16,
+    disk_full = 32,
+    slowness = 64,  ///< of a disk or a busy link; it excuses only that messages expire
+  };
+  static constexpr unsigned down = crash | stop;
+  static constexpr unsigned any = ~0U;
+
+  Kind kind = crash;
+  std::string node;
+  std::string peer;  ///< the other end, if one link is affected
+  /// Ends when the cause is over, and the node serves and has its links again.
+  Span span;
+  Micros cause_ends = Span::open;
+
+  bool affects(const std::string& name) const { return node == name || peer == name; }
+};
+
+struct SessionHistory {
+  struct Stay {
+    std::string node;
+    Span span;
+  };
+  /// A stay on a node that has failed ends when another node has the session.
+  std::vector<Stay> stays;
+  /// From leaving a running node until arriving at the next.
+  std::vector<Span> moves;
+  /// The client had two sessions: from the outage that caused it until their merge.
+  std::vector<Span> doubled;
+
+  bool was_on(const std::string& node, Span when) const;
+};
+
+class History {
+ public:
+  /// `members`: the nodes that have not been lost or removed.
+  History(Universe& universe, const std::vector<std::string>& members)
+      : universe_(universe), members_(members) {}
+
+  /// Without a duration, the cause lasts until end_cause().
+  void begin(Outage::Kind kind, const std::string& node, Micros duration = Span::open, std::string peer = {});
+  void end_cause(unsigned kinds, const std::string& node);
+  /// The sessions of all lost nodes have failed over, and have replicas again.
+  void losses_are_repaired();
+  /// Looks up which nodes have the session.
+  void locate(const std::string& client_id);
+  /// The client was given a new session, although it has one.
+  void second_session(const std::string& client_id);
+
+  using Test = std::function<bool(const Outage&)>;
+  bool any(unsigned kinds, Span when, const Test& test = nullptr) const;
+  const SessionHistory& session(const std::string& client_id) const;
+
+ private:
+  Micros now() const { return universe_.scheduler.now_us(); }
+  void poll();
+  bool has_recovered(const Outage& outage) const;
+  std::set<std::string> holders(const std::string& client_id) const;
+  void update_stays(SessionHistory& history, const std::set<std::string>& nodes) const;
+
+  Universe& universe_;
+  const std::vector<std::string>& members_;
+  std::set<std::string> nodes_;  ///< including those that are leaving
+  std::vector<Outage> outages_;
+  std::map<std::string, SessionHistory> sessions_;
+  bool polling_ = false;
+};
+
+}  // namespace meshmq::sim
