@@ -6,6 +6,7 @@ Each line of standard input is a JSON array of a method of Load and its argument
 process ends with its input. meshmq_bench cannot take its place, because its clients do not resume their sessions.
 """
 
+import collections
 import json
 import random
 import select
@@ -13,7 +14,7 @@ import struct
 import sys
 import time
 
-from lib.fleet_ledger import Ledger
+from lib.fleet_ledger import BYSTANDERS, MOVED, WOKEN, Ledger
 from lib.fleet_sockets import CONNACK, KEEPALIVE_SECONDS, MAX_HANDSHAKES, Client, Pool
 from lib.fleet_sockets import connect_packet, publish_packet, subscribe_packet
 
@@ -27,8 +28,9 @@ PAYLOAD = struct.Struct(">92xQ")
 DEVICE_EXPIRY_SECONDS = 86_400
 VISITOR_EXPIRY_SECONDS = 30
 MAX_ROAMING_SECONDS = 10
-# One offline session in this many gets messages, and connects at the end to collect them.
+# One offline session in this many gets messages, and collects them when it wakes or at the end.
 OFFLINE_SAMPLE = 100
+AWAKE_SECONDS = 2
 
 
 class Device(Client):
@@ -37,6 +39,15 @@ class Device(Client):
     def __init__(self, load: "Load", name: bytes, node: int, stays: bool) -> None:
         super().__init__(name, node)
         self.load, self.stays, self.subscribed = load, stays, False
+        self.resumed_in_step = -1
+        self.woke = 0.0
+        self.sampled = False
+
+    @property
+    def group(self) -> str:
+        if not self.stays:
+            return WOKEN
+        return MOVED if self.resumed_in_step == self.load.step_number else BYSTANDERS
 
     def greeting(self) -> bytes:
         subscription = b"" if self.subscribed else subscribe_packet(b"to/" + self.name)
@@ -45,12 +56,17 @@ class Device(Client):
     def receive(self, kind: int, body: bytes) -> bytes:
         load = self.load
         if kind == PUBLISH:
-            load.ledger.deliver(PAYLOAD.unpack(body[-PAYLOAD.size :])[0], self.name, time.monotonic())
+            serial = PAYLOAD.unpack(body[-PAYLOAD.size :])[0]
+            load.ledger.deliver(serial, self.name, time.monotonic(), self.group, self.woke)
             topic_end = 2 + int.from_bytes(body[:2], "big")
             return b"\x40\2" + body[topic_end : topic_end + 2]
         if kind == CONNACK and self.subscribed:
             load.counts["resumed" if body[0] & 1 else "not resumed"] += 1
             load.pool.established(self)
+            self.resumed_in_step = load.step_number
+            if not self.stays:
+                load.waking.discard(self)
+                load.awake[self] = time.monotonic() + AWAKE_SECONDS
         elif kind == SUBACK and body[-1] != 1:
             load.pool.fail(self)
         elif kind == SUBACK:
@@ -58,6 +74,8 @@ class Device(Client):
             load.pool.established(self)
             if not self.stays:
                 load.pool.close(self)
+                if self.sampled:
+                    load.asleep.append(self)
         return b""
 
 
@@ -137,6 +155,11 @@ class Load:
         self.offline_to_add = self.visitors = 0
         self.messages, self.churn, self.pings = Pace(), Pace(), Pace()
         self.to_ping: list[Client] = []
+        self.step_number = 0
+        self.wakes = Pace()
+        self.asleep: collections.deque[Device] = collections.deque()
+        self.waking: set[Device] = set()
+        self.awake: dict[Device, float] = {}  # until when
 
     # ---------------------------------------------------------------- commands
 
@@ -153,11 +176,20 @@ class Load:
     def set_rates(self, messages: float, churn: float) -> None:
         self.messages, self.churn = Pace(messages), Pace(churn)
 
+    def set_wake_rate(self, devices: float) -> None:
+        self.wakes = Pace(devices)
+
+    def begin_step(self) -> None:
+        """Devices that have moved count as bystanders again."""
+        self.step_number += 1
+
     def collect(self) -> None:
         for device in self.recipients:
-            if not device.stays:
-                device.stays = True
-                self.pool.connect(device)
+            device.stays = True
+        self.waking.clear()
+        self.awake.clear()
+        while self.asleep:
+            self.pool.connect(self.asleep.pop())
 
     def print_owed(self) -> None:
         for recipient, published in self.ledger.oldest_owed(5):
@@ -167,7 +199,7 @@ class Load:
     def totals(self) -> dict[str, int]:
         return self.ledger.totals() | {
             "online": len(self.pool.online),
-            "connecting": self.pool.pending + self.offline_to_add,
+            "connecting": self.pool.pending + self.offline_to_add - len(self.waking),
             "in flight": sum(len(publisher.in_flight) for publisher in self.publishers),
         }
 
@@ -178,6 +210,7 @@ class Load:
         while self.offline_to_add and self.pool.pending < 2 * MAX_HANDSHAKES:
             self._add_offline_device()
         self._publish(self.messages.due())
+        self._wake_and_sleep()
         for _ in range(self.churn.due()):
             self._churn()
         for _ in range(self.pings.due()):
@@ -192,8 +225,21 @@ class Load:
         node = number // OFFLINE_SAMPLE % self.nodes
         device = Device(self, b"%s-offline-%d" % (self.name, number), node, False)
         if number % OFFLINE_SAMPLE == 0:
+            device.sampled = True
             self.recipients.append(device)
         self.pool.connect(device)
+
+    def _wake_and_sleep(self) -> None:
+        now = time.monotonic()
+        for device in [device for device, until in self.awake.items() if until < now and device in self.pool.online]:
+            del self.awake[device]
+            self.pool.close(device)
+            self.asleep.append(device)
+        for _ in range(min(self.wakes.due(), len(self.asleep))):
+            device = self.asleep.popleft()
+            device.woke, device.preferred_node = now, random.randrange(self.nodes)
+            self.waking.add(device)
+            self.pool.connect(device)
 
     def _publish(self, count: int) -> None:
         """Messages that fit into no publisher's window are not sent."""

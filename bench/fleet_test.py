@@ -4,7 +4,7 @@ import collections
 import unittest
 from unittest import mock
 
-from lib.fleet_ledger import Ledger, latency
+from lib.fleet_ledger import BYSTANDERS, MOVED, WOKEN, Ledger, latency
 from lib.fleet_sockets import publish_packet, split_packets
 from soak import Sample, check_flat
 
@@ -23,6 +23,14 @@ class FleetTest(unittest.TestCase):
         totals = collections.Counter(ledger.totals())
         self.assertEqual([totals[key] for key in ("owed", "misdelivered", "duplicates")], [1, 1, 1])
         self.assertEqual([latency(totals, 0.5), latency(totals, 0.99)], [1, 4])
+
+    def test_each_group_has_its_own_latency(self) -> None:
+        ledger = Ledger()
+        ledger.deliver(ledger.publish(b"a", 0), b"a", 1, BYSTANDERS)
+        ledger.deliver(ledger.publish(b"b", 0), b"b", 8, MOVED)
+        ledger.deliver(ledger.publish(b"c", 0), b"c", 64, WOKEN, woke=62)
+        totals = collections.Counter(ledger.totals())
+        self.assertEqual([latency(totals, 0.99, group) for group in (BYSTANDERS, MOVED, WOKEN, "")], [1, 8, 2, 8])
 
     def test_packets_may_be_split_anywhere(self) -> None:
         publish = publish_packet(b"t", 1, b"x" * 200)

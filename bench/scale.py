@@ -6,29 +6,38 @@ Updates RESULTS.md, also if a step fails. Exit status 1: a check failed.
 
 import argparse
 import contextlib
+import math
 import time
 from collections.abc import Iterator
 
 from brokers import BenchError
-from lib.fleet import Fleet, cpu_seconds, parse_options, run
-from lib.fleet_ledger import latency
-from fleet_load import OFFLINE_SAMPLE
+from lib.fleet import Fleet, Totals, cpu_seconds, parse_options, run
+from lib.fleet_ledger import BYSTANDERS, MOVED, WOKEN, latency
+from fleet_load import AWAKE_SECONDS, OFFLINE_SAMPLE
 from report import Report, place
 from restart import private_bytes
 
 PARTITIONED_NODES = 3
-ABOUT = """{nodes} nodes with shipped settings and their load processes share one machine, each in a network namespace.
-{clients:,} connected devices and {offline:,} offline ones each have a durable session and a subscription to their own
-topic. Publishers offer {rate:,} QoS 1 messages of 100 bytes a second to random devices: the connected ones, and one
-offline device in {sample}, which connects at the end. A ledger compares every acknowledged message with the deliveries.
-Publishers skip messages while their in-flight windows are full, so the acknowledged rate can be below the offered one.
-A disconnected client reconnects to the node with the fewest connections and does not subscribe again; "no session"
-counts those that got a new session, into which the old one must be merged. One that is refused with 0x89 tries
-again within a second. Clients reach all nodes during the
-partition. A recovery lasts until all clients are connected and all nodes are ready and have a replica. Latency is from
-publish to delivery, and includes the 20 ms polling interval of the load processes. Memory is the private anonymous
-memory of the largest node at the end of the step."""
-COLUMNS = ("Step", "Seconds", "Acknowledged/s", "p50 / p99, ms", "Refused", "Duplicates", "Disconnected", "No session")
+ABOUT = """{nodes} nodes with shipped settings and `{mode}`, and their load processes, share one machine, each in a
+network namespace. {clients:,} connected devices and {offline:,} offline ones each have a durable session and a
+subscription to their own topic. Publishers offer {rate:,} QoS 1 messages of 100 bytes a second to random devices: the
+connected ones, and one offline device in {sample}. Of these, up to {wake_rate:,} a second wake, connect to a random
+node and stay for {awake} seconds; all connect at the end. A ledger compares every acknowledged message with the
+deliveries. Publishers skip messages while their in-flight windows are full, so the acknowledged rate can be below the
+offered one. A disconnected client reconnects to the node with the fewest connections and does not subscribe again; "no
+session" counts those that got a new session, into which the old one must be merged. One that is refused with 0x89 tries
+again within a second. Clients reach all nodes during the partition. A recovery lasts until all clients are connected
+and all nodes are ready and have a replica. Latency is from publish to delivery, and includes the 20 ms polling interval
+of the load processes. It is given as p50 / p99 in milliseconds for *bystanders*, which have kept their connection so
+far in the step, for *moved* devices, which have had to reconnect, and for *woken* ones, where it counts from waking at
+the earliest. Memory is the private anonymous memory of the largest node at the end of the step."""
+GROUPS = (BYSTANDERS, MOVED, WOKEN)
+COLUMNS = ("Step", "Seconds", "Acknowledged/s", *(f"{group.title()}, ms" for group in GROUPS), "Refused", "Duplicates")
+
+
+def percentiles(counts: Totals, group: str) -> str:
+    seconds = [latency(counts, quantile, group) for quantile in (0.5, 0.99)]
+    return " / ".join(f"{one * 1e3:,.0f}" for one in seconds if not math.isnan(one))
 
 
 class ScaleRun:
@@ -36,10 +45,11 @@ class ScaleRun:
         self.fleet, self.report, self.options = fleet, report, options
 
     def run(self) -> None:
-        self.fleet.start(self.options.nodes, self.options.clients)
-        self.report.table(*COLUMNS, "0x89", "Memory, MB", "Load's CPU, cores")
+        self.fleet.start(self.options.nodes, self.options.clients, {"cluster.partition_handling": self.options.mode})
+        self.report.table(*COLUMNS, "Disconnected", "No session", "0x89", "Memory, MB", "Load's CPU, cores")
         self.populate()
         self.fleet.command("set_rates", self.options.rate, 0)
+        self.fleet.command("set_wake_rate", self.options.wake_rate)
         self.steady("Before the faults")
         try:
             self.kill()
@@ -57,7 +67,7 @@ class ScaleRun:
     @contextlib.contextmanager
     def step(self, name: str) -> Iterator[None]:
         """Adds a row, also for a step that fails."""
-        begin, before, cpu = time.monotonic(), self.fleet.totals(), self.load_cpu()
+        begin, before, cpu = time.monotonic(), self.fleet.command("begin_step"), self.load_cpu()
         try:
             yield
         finally:
@@ -67,7 +77,7 @@ class ScaleRun:
                 name,
                 f"{seconds:.0f}",
                 f"{counts['acknowledged'] / seconds:,.0f}",
-                " / ".join(f"{latency(counts, q) * 1e3:,.0f}" for q in (0.5, 0.99) if counts["delivered"]),
+                *(percentiles(counts, group) for group in GROUPS),
                 *(f"{counts[key]:,}" for key in ("refused", "duplicates", "disconnected", "not resumed")),
                 f"{counts['told to retry']:,}",
                 f"{memory / 1e6:,.0f}",
@@ -102,9 +112,9 @@ class ScaleRun:
             self.recover()
 
     def partition(self) -> None:
-        minority = self.fleet.nodes[1 : 1 + PARTITIONED_NODES]
+        minority = self.fleet.nodes[1 : 1 + min(PARTITIONED_NODES, (self.options.nodes - 1) // 2)]
         with self.fleet.separated(minority):
-            with self.step(f"{PARTITIONED_NODES} nodes are partitioned"), self.fleet.partition(minority):
+            with self.step(f"A partition cuts off {len(minority)} of the nodes"), self.fleet.partition(minority):
                 time.sleep(self.options.hold)
             with self.step("The partition heals"):
                 self.recover()
@@ -121,14 +131,17 @@ class ScaleRun:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--nodes", type=int, default=10, choices=range(PARTITIONED_NODES + 1, 21), metavar="N")
+    parser.add_argument("--nodes", type=int, default=10, choices=range(3, 21), metavar="N")
     parser.add_argument("--clients", type=int, default=100_000, help="connected devices")
     parser.add_argument("--offline", type=int, default=1_000_000, help="offline sessions")
     parser.add_argument("--rate", type=int, default=5000, help="messages per second")
+    parser.add_argument("--wake-rate", type=int, default=50, help="offline devices that wake per second")
+    parser.add_argument("--mode", choices=("keep_serving", "pause_minority"), default="keep_serving")
     parser.add_argument("--restarts", type=int, help="restart only this many nodes")
     parser.add_argument("--hold", type=float, default=20, help="seconds of each fault and of each steady step")
     options = parse_options(parser)
-    report = Report("A large cluster through faults", ABOUT.format(**vars(options), sample=OFFLINE_SAMPLE))
+    about = ABOUT.format(**vars(options), sample=OFFLINE_SAMPLE, awake=AWAKE_SECONDS)
+    report = Report("A large cluster through faults", about)
     run(lambda fleet: ScaleRun(fleet, report, options).run(), report, place(options, options.whole))
 
 

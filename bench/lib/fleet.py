@@ -54,8 +54,8 @@ class Fleet:
         self._log_read: Totals = collections.Counter()
         self._false_downs = 0
 
-    def start(self, nodes: int, clients: int) -> None:
-        self.nodes = self.scene.cluster(nodes, settings={"listener.tcp.external": f"0.0.0.0:{PORT}"})
+    def start(self, nodes: int, clients: int, settings: dict[str, str] | None = None) -> None:
+        self.nodes = self.scene.cluster(nodes, settings={"listener.tcp.external": f"0.0.0.0:{PORT}"} | (settings or {}))
         for number in range(-(-clients // CLIENTS_PER_PROCESS)):
             command = [sys.executable, ROOT / "bench/fleet_load.py", f"p{number}", *(n.address for n in self.nodes)]
             self.loads.append(self.scene.spawn(self.scene.host(), command, stdin=subprocess.PIPE, stderr=None))

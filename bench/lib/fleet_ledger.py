@@ -5,6 +5,7 @@ import math
 
 BUCKETS_PER_DOUBLING = 8
 LATENCY = "latency "
+BYSTANDERS, MOVED, WOKEN = "bystanders", "moved", "woken"
 
 
 class Ledger:
@@ -14,7 +15,7 @@ class Ledger:
         self.counts: collections.Counter[str] = collections.Counter()
         self.owed: set[int] = set()
         self._undelivered: dict[int, tuple[bytes, float]] = {}
-        self._latencies: collections.Counter[int] = collections.Counter()
+        self._latencies: collections.Counter[tuple[str, int]] = collections.Counter()
 
     def publish(self, recipient: bytes, now: float) -> int:
         """Returns the serial number of a new message."""
@@ -29,7 +30,8 @@ class Ledger:
         if serial in self._undelivered:
             self.owed.add(serial)
 
-    def deliver(self, serial: int, recipient: bytes, now: float) -> None:
+    def deliver(self, serial: int, recipient: bytes, now: float, group: str = BYSTANDERS, woke: float = 0) -> None:
+        """For a device that was offline by choice, latency counts from when it `woke`."""
         entry = self._undelivered.get(serial)
         if entry is None:
             self.counts["duplicates"] += 1
@@ -39,11 +41,12 @@ class Ledger:
             del self._undelivered[serial]
             self.owed.discard(serial)
             self.counts["delivered"] += 1
-            self._latencies[math.ceil(math.log2(max(now - entry[1], 1e-6)) * BUCKETS_PER_DOUBLING)] += 1
+            waited = max(now - max(entry[1], woke), 1e-6)
+            self._latencies[group, math.ceil(math.log2(waited) * BUCKETS_PER_DOUBLING)] += 1
 
     def totals(self) -> dict[str, int]:
         """Flat, so that the totals of processes can be added and those of two moments subtracted."""
-        latencies = {f"{LATENCY}{bucket}": count for bucket, count in self._latencies.items()}
+        latencies = {f"{LATENCY}{group} {bucket}": count for (group, bucket), count in self._latencies.items()}
         return {**self.counts, **latencies, "owed": len(self.owed)}
 
     def oldest_owed(self, count: int) -> list[tuple[bytes, float]]:
@@ -51,10 +54,10 @@ class Ledger:
         return [self._undelivered[serial] for serial in sorted(self.owed)[:count]]
 
 
-def latency(totals: collections.Counter[str], quantile: float) -> float:
-    """In seconds, rounded up by less than a tenth; NaN if nothing was delivered."""
-    buckets = sorted((int(key[len(LATENCY) :]), count) for key, count in totals.items() if key.startswith(LATENCY))
-    rest = quantile * totals["delivered"]
+def latency(totals: collections.Counter[str], quantile: float, group: str = "") -> float:
+    """Of one group of recipients or of all, in seconds, rounded up by less than a tenth; NaN without deliveries."""
+    buckets = sorted((int(key.split()[-1]), count) for key, count in totals.items() if key.startswith(LATENCY + group))
+    rest = quantile * sum(count for _, count in buckets)
     for bucket, count in buckets:
         rest -= count
         if rest <= 0:
