@@ -350,7 +350,7 @@ bool Process::has_all_links_to(const std::string& node) const {
   return linked(node) && std::ranges::count_if(forwarding_, leads_there) >= config_.workers;
 }
 
-bool Process::reachable(const std::string& node) {
+bool Process::reachable(const std::string& node) const {
   const auto peer = universe_.find(node);
   return peer != nullptr && !peer->paused() && !network_.is_cut(name(), node);
 }

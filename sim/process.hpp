@@ -130,6 +130,7 @@ class Process final : public LinkEnd,
   void to_worker(node::WorkerIndex worker, node::ToWorker message) override;
   void dial(const std::string& node) override;
   void hang_up(const std::string& node) override;
+  bool workers_respond(const std::string& node) const override { return linked(node) && reachable(node); }
   void call_back(const std::string& node) override;
   void send(const std::string& node, std::string frame) override;
   void save(std::string image) override;
@@ -174,7 +175,7 @@ class Process final : public LinkEnd,
   void enter(const std::function<void()>& action);
   /// Runs `action` later on this process, in order per channel, unless it has died by then.
   void later(Micros& last, std::function<void()> action);
-  bool reachable(const std::string& node);
+  bool reachable(const std::string& node) const;
   void control_turn();
   void open_control_link(const std::string& node);
   void accept_control_link(const std::string& node, std::uint64_t link);

@@ -79,6 +79,17 @@ void Combined::come_to_rest() {
   for (const std::string& violation : found) violated(violation);
 }
 
+/// A fault must leave nothing behind that loses, repeats or reorders later messages.
+void Combined::probe_recovery() {
+  for (int round = 0; round < 8; ++round) {
+    for (Client& client : clients_) {
+      if (client.plan.role == ClientPlan::Role::persistent && client.device->ready()) publish(client);
+    }
+    wait(5_ms);
+  }
+  come_to_rest();
+}
+
 Outcome Combined::run(const std::function<void(Combined&)>& script) {
   note(plan_.describe());
   form_cluster();
@@ -87,6 +98,7 @@ Outcome Combined::run(const std::function<void(Combined&)>& script) {
   wait(300_ms);
   script(*this);
   come_to_rest();
+  if (outcome_.faults != 0 && outcome_.violations.empty()) probe_recovery();
   if (plan_.verifying && outcome_.violations.empty()) check_that_verify_repairs();
   audit(deliveries_, ledger_, excuses_, outcome_);
   if (!outcome_.violations.empty()) outcome_.violations.front() += " [" + plan_.describe() + "]";

@@ -114,6 +114,7 @@ class Combined final : public Scenario {
   // --- combined.cpp
   void form_cluster();
   void come_to_rest();
+  void probe_recovery();
   const std::string& any_node() { return names_[random_.below(names_.size())]; }
   /// Null unless the node accepts clients.
   std::shared_ptr<Process> serving(const std::string& node);

@@ -5,10 +5,23 @@ namespace meshmq::sim {
 namespace {
 
 /// Within this time of a delivery, its acknowledgement is on the disks.
-constexpr Micros commit_time = 1_s;
+constexpr Micros commit_time = 400_ms;
 /// For this time after a session has arrived, its former node still relays messages.
 constexpr Micros relay_time = 300_ms;
+/// And for this time, other nodes may still route to the former node.
+constexpr Micros forwarding_time = 1_s;
+constexpr Excuse two_sessions = "a client has two sessions";
 constexpr unsigned unreachable = Outage::down | Outage::partition | Outage::disk_stall;
+
+/// From the first transmission until the cluster has taken the last one.
+Span acceptance_of(const Ledger::Entry& entry) {
+  return {entry.published_at,
+          std::max({entry.published_at, entry.last_sent_at, entry.acknowledged_at}) + relay_time};
+}
+
+History::Test begins_in(Span when) {
+  return [when](const Outage& outage) { return when.contains(outage.span.begin); };
+}
 
 }  // namespace
 
@@ -21,13 +34,13 @@ unsigned Excuses::splits() const {
   return Outage::disk_stall | Outage::slow_link | (plan_.config.pauses_minority() ? 0U : Outage::partition);
 }
 
-bool Excuses::had_two_sessions(const std::string& client_id, Span when) const {
-  if (plan_.config.pauses_minority()) return false;
+bool Excuses::had_two_sessions(const std::string& client_id, Span when, bool both_used) const {
   return std::ranges::any_of(history_.session(client_id).doubled, [&](Span doubled) {
+    if (both_used && history_.session(client_id).client_stayed(doubled.widened(forwarding_time, 0)) &&
+        !history_.any(Outage::down, doubled))
+      return false;
     // The failover of a single node is no reason for a second session.
-    return doubled.widened(commit_time, relay_time).overlaps(when) &&
-           (history_.any(splits(), doubled) || plan_.config.session_copies == 0 ||
-            failed_with_replica(client_id, doubled));
+    return doubled.widened(commit_time, relay_time).overlaps(when) && !for_new_session(doubled).empty();
   });
 }
 
@@ -35,45 +48,110 @@ bool Excuses::had_two_sessions(const std::string& client_id, Span when) const {
 bool Excuses::failed_with_replica(const std::string& client_id, Span when) const {
   if (plan_.config.session_copies == 0) return false;
   when.end += commit_time;
-  return history_.any(unreachable, when, [&](const Outage& one) {
-    return history_.any(unreachable | Outage::disk_full, when, [&](const Outage& other) {
-      const bool together = one.span.overlaps(other.span) &&
-                            (one.node != other.node || !one.peer.empty() || !other.peer.empty());
-      const SessionHistory& session = history_.session(client_id);
-      return together && ((one.kind | other.kind) & Outage::down) != 0 &&
-             (session.was_on(one.node, when) || session.was_on(one.peer, when));
-    });
+  const SessionHistory& session = history_.session(client_id);
+  const auto had_session = [&](const Outage& outage) {
+    return session.was_on(outage.node, outage.span) || session.was_on(outage.peer, outage.span);
+  };
+  return history_.any(unreachable, {when.begin}, [&](const Outage& one) {
+    return had_session(one) &&
+           history_.any(unreachable | Outage::disk_full, one.span.widened(commit_time, 0),
+                        [&](const Outage& other) {
+                          const bool distinct = one.node != other.node || one.peer != other.peer;
+                          // The other node can return with an older state of the session, from the time when it failed.
+                          const bool in_time = when.contains(std::max(one.span.begin, other.span.begin)) ||
+                                               (one.span.begin > when.end && other.kind == Outage::crash &&
+                                                other.span.overlaps(when) && had_session(other));
+                          return distinct && in_time && ((one.kind | other.kind) & Outage::crash) != 0;
+                        });
   });
 }
 
 bool Excuses::move_was_interrupted(const std::string& client_id, Span when) const {
-  return std::ranges::any_of(history_.session(client_id).moves, [&](Span move) {
-    move.end += relay_time;
-    const auto begins = [&](const Outage& outage) { return move.contains(outage.span.begin); };
-    return move.overlaps(when) && (history_.any(splits(), move) || history_.any(Outage::crash, move, begins));
+  const SessionHistory& session = history_.session(client_id);
+  const auto interrupted_failover = [&](const SessionHistory::Stay& stay) {
+    const Span arrival{stay.span.begin - relay_time, stay.span.begin + relay_time};
+    return arrival.overlaps(when) && history_.any(Outage::crash, arrival, [&](const Outage& second) {
+      const auto is_first = [&](const Outage& first) { return &first != &second; };
+      return arrival.contains(second.span.begin) &&
+             history_.any(Outage::down, {second.span.begin, second.span.begin}, is_first);
+    });
+  };
+  return std::ranges::any_of(session.stays, interrupted_failover) ||
+         std::ranges::any_of(session.moves, [&](Span move) {
+           move.end += relay_time;
+           return move.overlaps(when) &&
+                  (history_.any(splits(), move) || history_.any(Outage::crash, move, begins_in(move)));
+         });
+}
+
+bool Excuses::was_buffered(const Delivery& delivery, const History::Test& test) const {
+  const SessionHistory& session = history_.session(delivery.session);
+  const Ledger::Entry& entry = ledger_.entries()[delivery.message];
+  return history_.any(unreachable | Outage::slow_link, acceptance_of(entry), [&](const Outage& outage) {
+    const Span held{outage.span.begin - forwarding_time, delivery.at};
+    return (session.was_on(outage.node, held) || session.was_on(outage.peer, held) ||
+            entry.sent_to.contains(outage.node)) &&
+           test(outage);
   });
 }
 
-bool Excuses::failed_with_buffer(const Ledger::Entry& entry, Span when) const {
-  return history_.any(Outage::down, when, [&](const Outage& failure) {
-    const auto is_another = [&](const Outage& other) { return &other != &failure; };
-    return entry.sent_to.contains(failure.node) &&
-           history_.any(unreachable, {when.begin, failure.span.end}, is_another);
+bool Excuses::failed_with_buffer(const Delivery& delivery) const {
+  const Ledger::Entry& entry = ledger_.entries()[delivery.message];
+  return was_buffered(delivery, [&](const Outage& cause) {
+    const Span buffered{entry.published_at, std::min(delivery.at, cause.span.end + relay_time)};
+    return history_.any(Outage::down, buffered, [&](const Outage& failure) {
+      return &failure != &cause && entry.sent_to.contains(failure.node);
+    });
   });
 }
 
 /// They are merged by time when one node restarts or fails over, if all parts come soon.
-bool Excuses::buffers_are_not_merged(Span when) const {
-  return history_.any(splits(), when) || history_.any(unreachable, when, [&](const Outage& one) {
-    return plan_.clocks ||
-           history_.any(Outage::down, one.span, [&](const Outage& other) { return &other != &one; });
+bool Excuses::buffers_are_not_merged(const Delivery& delivery) const {
+  return was_buffered(delivery, [&](const Outage& cause) {
+    const unsigned second = (cause.kind & Outage::down) != 0 ? unreachable : Outage::down;
+    return plan_.clocks || (cause.kind & splits()) != 0 ||
+           history_.any(second, cause.span, [&](const Outage& other) { return &other != &cause; });
   });
 }
 
-Excuse Excuses::of_sessions(const Delivery& delivery) const {
+/// A message goes to another member if its node has not confirmed it, or if the confirmation is forgotten.
+bool Excuses::group_was_disturbed(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
-  if (const Excuse excuse = for_undone_change(delivery.session, transit(delivery)); !excuse.empty())
-    return excuse;
+  Span routed = acceptance_of(entry);
+  if (entry.publication.delay_s != 0) routed.end = delivery.at;
+  const Span when = transit(delivery).widened(0, 3 * commit_time);
+  const bool at_once = delivery.at - entry.published_at < 20_ms && !entry.sent_to.empty();
+  const bool unconfirmed = entry.acknowledged_at < 0 || routed.end - routed.begin > 1_s;
+  const bool buffered = history_.any(unreachable, routed.widened(1_s, 0));
+  const SessionHistory& member = history_.session(delivery.session);
+  const auto is_on_path = [&](const std::string& node) {
+    return entry.sent_to.contains(node) ||
+           member.was_on(node, {entry.published_at - forwarding_time, delivery.at});
+  };
+  return history_.any(unreachable | Outage::slow_link, {routed.begin, std::max(routed.end, when.end)},
+                      [&](const Outage& outage) {
+                        // A message that came at once was not meant for another member first.
+                        if (at_once && !is_on_path(outage.node) && !is_on_path(outage.peer)) return false;
+                        const bool holds_up = outage.span.overlaps(routed) &&
+                                              (unconfirmed || outage.kind == Outage::disk_stall);
+                        return holds_up || routed.contains(outage.span.begin) ||
+                               (buffered && when.contains(outage.span.begin));
+                      });
+}
+
+bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
+  const Ledger::Entry& entry = ledger_.entries()[delivery.message];
+  const Micros due = entry.published_at + (plan_.clocks ? 0 : entry.publication.delay_s * 1_s);
+  return history_.any(
+      unreachable | Outage::disk_full, {due, delivery.at + commit_time}, [&](const Outage& outage) {
+        // A node that was down before the message came has no part in it.
+        return (outage.kind & Outage::down) == 0 || outage.span.begin + 5_s > entry.published_at;
+      });
+}
+
+Excuse Excuses::of_sessions(const Delivery& delivery, Span when) const {
+  const Ledger::Entry& entry = ledger_.entries()[delivery.message];
+  if (const Excuse excuse = for_undone_change(delivery.session, when); !excuse.empty()) return excuse;
   // The publisher's session matters only for what it sends again.
   if (!entry.retransmitted) return {};
   return for_undone_change(entry.publication.publisher, {entry.published_at, entry.last_sent_at});
@@ -81,19 +159,22 @@ Excuse Excuses::of_sessions(const Delivery& delivery) const {
 
 Excuse Excuses::for_duplicate(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
-  const Span when = transit(delivery).widened(0, commit_time);
-  if (delivery.shared && history_.any(unreachable | Outage::slow_link, when))
-    return "a shared subscription loses a node or link";
-  if (entry.publication.delay_s != 0 && history_.any(unreachable, when))
+  const Span accepted = acceptance_of(entry);
+  if (delivery.shared && group_was_disturbed(delivery)) return "a shared subscription loses a node or link";
+  if (entry.publication.delay_s != 0 && fell_due_in_failure(delivery))
     return "a delayed message falls due in a failure";
+  if (entry.publication.delay_s != 0 && plan_.config.rules.pass_hooks && plan_.republishing &&
+      plan_.faults != FaultKind::none)
+    return "a delayed message is refused after it was routed";
   const auto of_publisher = [&](const Outage& outage) { return entry.sent_to.contains(outage.node); };
   if (entry.retransmitted && plan_.republishing && plan_.delaying &&
-      history_.any(Outage::disk_full, when, of_publisher))
+      history_.any(Outage::disk_full, accepted, of_publisher))
     return "a rule republishes to $delayed/ on a full disk";
-  if (entry.sent_to.size() > 1 && history_.any(Outage::disk_stall | Outage::disk_full, when, of_publisher) &&
-      history_.any(Outage::down, {when.begin}, of_publisher))
+  if (entry.sent_to.size() > 1 &&
+      history_.any(Outage::disk_stall | Outage::disk_full, accepted, of_publisher) &&
+      history_.any(Outage::down, {accepted.begin}, of_publisher))
     return "a publisher leaves a slow disk, whose node fails";
-  return of_sessions(delivery);
+  return of_sessions(delivery, {delivery.at, delivery.at});
 }
 
 Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const {
@@ -101,25 +182,42 @@ Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const 
   const Span when = transit(delivery);
   if (entry.published_at < delivery.subscribed_at && history_.any(Outage::any, when))
     return "published before the subscription";
-  const bool droppable = delivery.small_queue || entry.publication.expiry_s != mqtt::no_message_expiry;
-  if (droppable && history_.any(unreachable, when)) return "an evicted or expired message returns";
+  const bool droppable = delivery.small_queue || (entry.publication.expiry_s != mqtt::no_message_expiry &&
+                                                  (plan_.clocks || when.end - when.begin > 1_s));
+  const auto had_session = [&](const Outage& outage) {
+    return history_.session(delivery.session).was_on(outage.node, when);
+  };
+  if (droppable && history_.any(Outage::down | Outage::disk_stall, when, had_session))
+    return "an evicted or expired message returns";
   const bool switched = entry.sent_to.size() > 1 || entry.sent_to != ledger_.entries()[later].sent_to;
-  if (switched && buffers_are_not_merged(when))
+  if (switched && buffers_are_not_merged(delivery))
     return "a publisher switches nodes while messages are buffered";
-  if (failed_with_buffer(entry, when)) return "a node fails before it has delivered its buffer";
-  if (move_was_interrupted(delivery.session, when)) return "a failure in the middle of a move";
-  return of_sessions(delivery);
+  if (failed_with_buffer(delivery)) return "a node fails before it has delivered its buffer";
+  if (move_was_interrupted(delivery.session, when)) return "a failure in the middle of a move or failover";
+  // A session that its client has never used repeats nothing, but it holds messages back.
+  return had_two_sessions(delivery.session, when, false) ? two_sessions : of_sessions(delivery, when);
 }
 
-Excuse Excuses::for_new_session(const std::string& client_id, Span connecting) const {
-  if (plan_.config.pauses_minority() || plan_.nodes == 1) return {};
-  const unsigned kinds = splits() | (plan_.config.session_copies == 0 ? Outage::down : 0);
-  const bool excused = history_.any(kinds, connecting) || failed_with_replica(client_id, connecting);
+Excuse Excuses::for_new_session(Span connecting) const {
+  if (plan_.nodes == 1) return {};
+  if (plan_.config.pauses_minority()) {
+    const bool forgotten = history_.any(Outage::down, connecting, [&](const Outage& one) {
+      return history_.any(Outage::down, one.span,
+                          [&](const Outage& other) { return other.node != one.node; });
+    });
+    return forgotten ? "the majority has restarted without the session's node" : "";
+  }
+  const bool excused =
+      history_.any(splits(), connecting) || history_.any(Outage::down, connecting, [&](const Outage& one) {
+        const auto of_replica = [&](const Outage& other) { return other.node != one.node; };
+        return plan_.config.session_copies == 0 ||
+               history_.any(unreachable | Outage::disk_full, one.span.widened(commit_time, 0), of_replica);
+      });
   return excused ? "the first session is unreachable" : "";
 }
 
 Excuse Excuses::for_undone_change(const std::string& client_id, Span since) const {
-  if (had_two_sessions(client_id, since)) return "a client has two sessions";
+  if (had_two_sessions(client_id, since, true)) return two_sessions;
   return failed_with_replica(client_id, since) ? "a node and its replica node fail together" : "";
 }
 

@@ -36,7 +36,7 @@ class Excuses {
   Excuse for_duplicate(const Delivery& delivery) const;
   /// Why the message `later` of the same publisher may have come before this delivery.
   Excuse for_overtaking(const Delivery& delivery, MessageId later) const;
-  Excuse for_new_session(const std::string& client_id, Span connecting) const;
+  Excuse for_new_session(Span connecting) const;
   /// Why a change of subscriptions may not hold.
   Excuse for_undone_change(const std::string& client_id, Span since) const;
 
@@ -44,12 +44,17 @@ class Excuses {
   Span transit(const Delivery& delivery) const;
   /// The kinds of outages behind which a node keeps serving.
   unsigned splits() const;
-  bool had_two_sessions(const std::string& client_id, Span when) const;
+  /// `both_used`: only if its client may have connected to both.
+  bool had_two_sessions(const std::string& client_id, Span when, bool both_used) const;
   bool failed_with_replica(const std::string& client_id, Span when) const;
   bool move_was_interrupted(const std::string& client_id, Span when) const;
-  bool failed_with_buffer(const Ledger::Entry& entry, Span when) const;
-  bool buffers_are_not_merged(Span when) const;
-  Excuse of_sessions(const Delivery& delivery) const;
+  /// Whether an outage that passes `test` has made the message wait on the node that accepted it.
+  bool was_buffered(const Delivery& delivery, const History::Test& test) const;
+  bool failed_with_buffer(const Delivery& delivery) const;
+  bool buffers_are_not_merged(const Delivery& delivery) const;
+  bool group_was_disturbed(const Delivery& delivery) const;
+  bool fell_due_in_failure(const Delivery& delivery) const;
+  Excuse of_sessions(const Delivery& delivery, Span when) const;
 
   const Plan& plan_;
   const Ledger& ledger_;

@@ -25,6 +25,17 @@ bool SessionHistory::was_on(const std::string& node, Span when) const {
                              [&](const Stay& stay) { return stay.node == node && stay.span.overlaps(when); });
 }
 
+bool SessionHistory::client_stayed(Span when) const {
+  return std::ranges::count_if(visits, [&](const Stay& visit) { return visit.span.overlaps(when); }) == 1;
+}
+
+void History::visit(const std::string& client_id, const std::string& node) {
+  std::vector<SessionHistory::Stay>& visits = sessions_[client_id].visits;
+  if (!visits.empty() && visits.back().node == node) return;
+  if (!visits.empty()) visits.back().span.end = now();
+  visits.push_back({node, {now()}});
+}
+
 void History::begin(Outage::Kind kind, const std::string& node, Micros duration, std::string peer) {
   outages_.push_back({kind, node, std::move(peer), {now()}, now() + duration});
   if (!std::exchange(polling_, true)) poll();

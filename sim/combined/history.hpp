@@ -55,12 +55,15 @@ struct SessionHistory {
   };
   /// A stay on a node that has failed ends when another node has the session.
   std::vector<Stay> stays;
+  /// Where its client was, from one CONNECT to the next.
+  std::vector<Stay> visits;
   /// From leaving a running node until arriving at the next.
   std::vector<Span> moves;
   /// The client had two sessions: from the outage that caused it until their merge.
   std::vector<Span> doubled;
 
   bool was_on(const std::string& node, Span when) const;
+  bool client_stayed(Span when) const;
 };
 
 class History {
@@ -76,6 +79,7 @@ class History {
   void losses_are_repaired();
   /// Looks up which nodes have the session.
   void locate(const std::string& client_id);
+  void visit(const std::string& client_id, const std::string& node);
   /// The client was given a new session, although it has one.
   void second_session(const std::string& client_id);
 

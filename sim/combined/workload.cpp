@@ -80,6 +80,7 @@ void Combined::connect(Client& client) {
   client.connecting_since = scheduler.now_us();
   client.device->settings.zone = plan_.zone_of(client.plan, configs_[client.node].broker);
   client.visited.insert(client.node);
+  history_.visit(client.device->id(), client.node);
   client.device->connect(process);
 }
 
@@ -97,7 +98,7 @@ void Combined::connected(Client& client) {
 
 void Combined::lost_session(Client& client) {
   const std::string& id = client.device->id();
-  const Excuse excuse = excuses_.for_new_session(id, {client.connecting_since, scheduler.now_us()});
+  const Excuse excuse = excuses_.for_new_session({client.connecting_since, scheduler.now_us()});
   excuse.empty() ? violated(id + " lost its session")
                  : note(fmt::format("{} begins a new session: {}", id, excuse));
   history_.second_session(id);
@@ -128,6 +129,7 @@ void Combined::visit(std::size_t client, const std::string& node, bool persisten
   take_offline(client, 10_s);
   visitor.node = node;
   visitor.visited.insert(node);
+  history_.visit(visitor.device->id(), node);
   visitor.connecting_since = scheduler.now_us();
   visitor.device->settings.persistent = persistent;
   visitor.device->settings.zone = plan_.zone_of(visitor.plan, configs_[node].broker);
@@ -161,6 +163,7 @@ Ledger::Subscriptions Combined::existing_subscriptions() const {
 
 void Combined::publish(Client& client) {
   Publication publication = plan_.next_publication(random_);
+  if (over_) publication.delay_s = 0;
   if (!publication.through_api && !publication.through_bridge) publication.publisher = client.device->id();
   // [MQTT5 4.6] Order is a matter of one session. Only a healthy cluster also keeps it across clean starts.
   if (plan_.faults != FaultKind::none && client.plan.role == ClientPlan::Role::clean &&
