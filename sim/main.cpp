@@ -40,6 +40,7 @@ struct Scenarios {
   bool combined = false;
   meshmq::sim::PlanRequest plan;
   std::string regression;
+  double checked_percent_min = 0;
 };
 using Options = meshmq::sim::Simulation::Options;
 
@@ -61,19 +62,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   return Simulation(seed, options).run();
 }
 
-}  // namespace
-
-int main(int argc, char** argv) {
-  std::uint64_t seeds = 1000;
-  std::uint64_t first = 1;
-  std::vector<std::uint64_t> chosen;
-  Options options;
-  Scenarios scenarios;
-  CLI::App app("Simulates a cluster under seeded faults and checks what must always hold.", "meshmq_sim");
-  app.add_option("--seeds", seeds, "number of seeds to run");
-  app.add_option("--first", first, "first seed");
-  app.add_option("--seed", chosen, "run only this seed (or these)");
-  app.add_option("--nodes", options.nodes, "number of nodes, instead of a few");
+void add_combined_options(CLI::App& app, Scenarios& scenarios) {
   app.add_flag("--combined", scenarios.combined, "a random subset of all features, under all faults");
   app.add_option("--features", scenarios.plan.features, "with --combined: exactly these features")
       ->delimiter(',')
@@ -89,6 +78,32 @@ int main(int argc, char** argv) {
       ->check(CLI::IsMember(meshmq::sim::fault_kind_names()));
   app.add_option("--regression", scenarios.regression, "a written scenario; the seed varies its timing")
       ->check(CLI::IsMember(meshmq::sim::regression_names()));
+  app.add_option("--min-checked", scenarios.checked_percent_min,
+                 "fail unless this percentage of deliveries is checked for duplicates and for order");
+}
+
+/// False: too many deliveries were excused.
+bool report_coverage(const meshmq::sim::Outcome& total, double percent_min) {
+  std::printf("%s%s", total.duplicates.describe("duplicates").c_str(), total.order.describe("order").c_str());
+  if (total.duplicates.percent() >= percent_min && total.order.percent() >= percent_min) return true;
+  std::printf("less than %.1f %% of the deliveries were checked (--min-checked)\n", percent_min);
+  return false;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  std::uint64_t seeds = 1000;
+  std::uint64_t first = 1;
+  std::vector<std::uint64_t> chosen;
+  Options options;
+  Scenarios scenarios;
+  CLI::App app("Simulates a cluster under seeded faults and checks what must always hold.", "meshmq_sim");
+  app.add_option("--seeds", seeds, "number of seeds to run");
+  app.add_option("--first", first, "first seed");
+  app.add_option("--seed", chosen, "run only this seed (or these)");
+  app.add_option("--nodes", options.nodes, "number of nodes, instead of a few");
+  add_combined_options(app, scenarios);
   app.add_flag("--discovery", options.discovery, "nodes start at the same moment and find each other");
   app.add_flag("--clocks", options.clocks, "all clocks are wrong, ways are cut, and sessions begin anew");
   app.add_flag("--race", scenarios.race, "connections of one client id race instead");
@@ -133,8 +148,8 @@ int main(int argc, char** argv) {
       static_cast<unsigned long long>(chosen.size()), seconds, static_cast<unsigned long long>(total.events),
       static_cast<unsigned long long>(total.published), static_cast<unsigned long long>(total.delivered),
       static_cast<unsigned long long>(total.promises), static_cast<unsigned long long>(total.faults));
-  std::printf("%s%s", total.duplicates.describe("duplicates").c_str(), total.order.describe("order").c_str());
+  const bool covered = report_coverage(total, scenarios.checked_percent_min);
   std::printf("%llu passed, %llu failed\n", static_cast<unsigned long long>(chosen.size() - failed),
               static_cast<unsigned long long>(failed));
-  return failed == 0 ? 0 : 1;
+  return failed == 0 && covered ? 0 : 1;
 }

@@ -120,6 +120,7 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
   void run(Call&& call) {
     worker_.begin_turn(process_.now());
     call(worker_, process_.now());
+    process_.check(worker_.check());
     if (std::exchange(turn_due_, true)) return;
     process_.after(static_cast<Micros>(process_.random_.below(600)), [this] { end_turn(); });
   }
@@ -177,6 +178,7 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
     turn_due_ = false;
     worker_.work(process_.now());
     worker_.end_of_turn(process_.now());
+    process_.check(worker_.check());
     for (const auto& [id, c] : connections_) flush(c);
     if (worker_.has_work()) run([](node::Worker&, Now) {});
   }
@@ -270,7 +272,13 @@ void Process::pause(Micros time) {
 
 void Process::with_control(const std::function<void(node::Control&, Now)>& call) {
   call(*control_, now());
+  check(control_->check());
   control_turn();
+}
+
+void Process::check(std::string_view broken) {
+  if (broken.empty() || std::exchange(invariant_broken_, true)) return;
+  universe_.log(name(), LogLevel::error, "broken invariant: " + std::string(broken));
 }
 
 void Process::control_turn() {
@@ -278,6 +286,7 @@ void Process::control_turn() {
   after(static_cast<Micros>(random_.below(300)), [this] {
     control_turn_due_ = false;
     if (control_->end_of_turn(now())) control_turn();
+    check(control_->check());
     if (const auto due = control_->next_turn())
       after((*due - now().mono).count() * 1000, [this] { control_turn(); });
   });

@@ -176,6 +176,8 @@ class Process final : public LinkEnd,
   /// Runs `action` later on this process, in order per channel, unless it has died by then.
   void later(Micros& last, std::function<void()> action);
   bool reachable(const std::string& node) const;
+  /// Logs the first broken invariant as an error, which fails the run.
+  void check(std::string_view broken);
   void control_turn();
   void open_control_link(const std::string& node);
   void accept_control_link(const std::string& node, std::uint64_t link);
@@ -204,6 +206,7 @@ class Process final : public LinkEnd,
   Micros last_to_control_ = 0;
   bool control_turn_due_ = false;
   bool paused_ = false;
+  bool invariant_broken_ = false;
   std::vector<std::function<void()>> held_;  ///< what has come since
   WallMillis skew_ = 0;
 };

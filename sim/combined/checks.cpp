@@ -15,6 +15,7 @@ using broker::RowKind;
 void Combined::add_counted(Process& process, CountedLosses& sum) {
   for (std::size_t i = 0; i < process.workers(); ++i) {
     const broker::Metrics& metrics = process.worker(i).broker().metrics();
+    sum.ids_dropped += metrics.session_dedup_overflow;
     sum.refused += metrics.packets_publish_dropped;
     sum.evicted += metrics.messages_evicted_acknowledged;
     sum.expired += metrics.messages_dropped_expired + metrics.delivery_dropped_expired;

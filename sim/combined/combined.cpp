@@ -18,6 +18,7 @@ constexpr Micros settling_time_max = 100_s;
 
 Combined::Combined(std::uint64_t seed, const PlanRequest& request, bool verbose)
     : Scenario(seed, verbose), variation_(~seed), plan_(draw_plan(request, random_, variation_)) {
+  paging_.link_bytes = plan_.byte_budget;
   network_.limit_rate(plan_.link_bytes_per_s);
   for (std::size_t i = 0; i < plan_.nodes; ++i) {
     const node::Config named = next_node(3);
@@ -100,6 +101,7 @@ Outcome Combined::run(const std::function<void(Combined&)>& script) {
   come_to_rest();
   if (outcome_.faults != 0 && outcome_.violations.empty()) probe_recovery();
   if (plan_.verifying && outcome_.violations.empty()) check_that_verify_repairs();
+  if (counted().ids_dropped != 0) history_.note_dropped_ids();
   audit(deliveries_, ledger_, excuses_, outcome_);
   if (!outcome_.violations.empty()) outcome_.violations.front() += " [" + plan_.describe() + "]";
   outcome_.events = scheduler.executed();

@@ -1,5 +1,7 @@
 #include "sim/combined/excuses.hpp"
 
+#include "broker/contract/lane_name.hpp"
+
 namespace meshmq::sim {
 
 namespace {
@@ -76,12 +78,13 @@ bool Excuses::move_was_interrupted(const std::string& client_id, Span when) cons
              history_.any(Outage::down, {second.span.begin, second.span.begin}, is_first);
     });
   };
-  return std::ranges::any_of(session.stays, interrupted_failover) ||
-         std::ranges::any_of(session.moves, [&](Span move) {
-           move.end += relay_time;
-           return move.overlaps(when) &&
-                  (history_.any(splits(), move) || history_.any(Outage::crash, move, begins_in(move)));
-         });
+  if (std::ranges::any_of(session.stays, interrupted_failover)) return true;
+  if (plan_.config.pauses_minority() && !broker::is_lane(client_id)) return false;
+  return std::ranges::any_of(session.moves, [&](Span move) {
+    move.end += relay_time;
+    return move.overlaps(when) &&
+           (history_.any(splits(), move) || history_.any(Outage::crash, move, begins_in(move)));
+  });
 }
 
 bool Excuses::was_buffered(const Delivery& delivery, const History::Test& test) const {
@@ -149,6 +152,23 @@ bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
       });
 }
 
+/// Only its ID identifies such a message. One that was simply buffered has a number in its outbox.
+bool Excuses::took_two_paths(const Delivery& delivery) const {
+  const Ledger::Entry& entry = ledger_.entries()[delivery.message];
+  const Span accepted = acceptance_of(entry);
+  const auto relays = [&](Span move) { return move.widened(0, 5_s).overlaps(accepted); };
+  if (entry.retransmitted || std::ranges::any_of(history_.session(delivery.session).moves, relays))
+    return true;
+  return history_.any(unreachable | Outage::slow_link, accepted.widened(1_s, 0), [&](const Outage& cause) {
+    const auto is_another = [&](const Outage& other) { return &other != &cause; };
+    // A message for a session that runs elsewhere is both sent and buffered.
+    const bool only_buffered =
+        cause.kind == Outage::crash && cause.span.begin < accepted.begin &&
+        history_.session(delivery.session).was_on(cause.node, {accepted.end, accepted.end});
+    return !only_buffered || history_.any(unreachable, cause.span, is_another);
+  });
+}
+
 Excuse Excuses::of_sessions(const Delivery& delivery, Span when) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   if (const Excuse excuse = for_undone_change(delivery.session, when); !excuse.empty()) return excuse;
@@ -174,6 +194,7 @@ Excuse Excuses::for_duplicate(const Delivery& delivery) const {
       history_.any(Outage::disk_stall | Outage::disk_full, accepted, of_publisher) &&
       history_.any(Outage::down, {accepted.begin}, of_publisher))
     return "a publisher leaves a slow disk, whose node fails";
+  if (history_.dropped_ids() && took_two_paths(delivery)) return "a bound on message IDs is reached";
   return of_sessions(delivery, {delivery.at, delivery.at});
 }
 

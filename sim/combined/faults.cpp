@@ -42,6 +42,7 @@ void Combined::end_process(const std::string& node) {
   const bool risks_wills = last_crash_ != 0 && follows_closely && plan_.nodes > 1;
   last_crash_ = scheduler.now_us();
   add_counted(*find(node), counted_);
+  counted_.ids_dropped += find(node)->control().stats().stored_ids_overflow;
   stopping_.erase(node);
   kill(node);
   for (Client& client : clients_) {

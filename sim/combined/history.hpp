@@ -83,6 +83,10 @@ class History {
   /// The client was given a new session, although it has one.
   void second_session(const std::string& client_id);
 
+  /// A node has counted message IDs that it dropped at a bound.
+  void note_dropped_ids() { dropped_ids_ = true; }
+
+  bool dropped_ids() const { return dropped_ids_; }
   using Test = std::function<bool(const Outage&)>;
   bool any(unsigned kinds, Span when, const Test& test = nullptr) const;
   const SessionHistory& session(const std::string& client_id) const;
@@ -100,6 +104,7 @@ class History {
   std::vector<Outage> outages_;
   std::map<std::string, SessionHistory> sessions_;
   bool polling_ = false;
+  bool dropped_ids_ = false;
 };
 
 }  // namespace meshmq::sim

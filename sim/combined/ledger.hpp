@@ -17,6 +17,7 @@ struct CountedLosses {
   std::uint64_t evicted = 0;
   std::uint64_t expired = 0;
   std::uint64_t refused = 0;
+  std::uint64_t ids_dropped = 0;  ///< at a bound of deduplication
 };
 
 /// An acknowledged message must reach every subscription that it matched when it was published. Two reasons

@@ -104,10 +104,22 @@ constexpr Feature all_features[] = {
     {"clocks", 25, [](Plan& p, Random&) { p.clocks = true; }, nullptr},
 };
 
+void lower_id_bounds(Plan& plan, Random& random) {
+  const std::size_t ids = std::size_t{16} << random.below(3);
+  plan.config.broker.dedup = {.session_ids = ids,
+                              .worker_ids = 4 * ids,
+                              .stored_ids = 8 * ids,
+                              .arrival_ids = ids,
+                              .unmerged_ids = ids,
+                              .outbox_ranges = ids};
+}
+
 /// These are drawn from a random stream of their own.
 constexpr Feature variations[] = {
     {"resubscribe", 40, [](Plan& p, Random&) { p.resubscribing = true; }, nullptr},
     {"limited_rate", 20, [](Plan& p, Random& r) { p.link_bytes_per_s = 200'000 << r.below(4); }, nullptr},
+    {"few_ids", 10, lower_id_bounds, nullptr},
+    {"small_budget", 25, [](Plan& p, Random& r) { p.byte_budget = std::size_t{512} << r.below(5); }, nullptr},
 };
 
 void draw_features(std::span<const Feature> features, const PlanRequest& request, Plan& plan,

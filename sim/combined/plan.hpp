@@ -82,8 +82,9 @@ struct Plan {
   bool republishing = false;
   bool resubscribing = false;         ///< clients change their subscriptions and Subscription Identifiers
   std::int64_t link_bytes_per_s = 0;  ///< 0: no limit
-  bool delaying = false;              ///< rules delay what they republish
-  bool restricted_zone = false;       ///< the default zone, which no client uses, would lose messages
+  std::size_t byte_budget = broker::Paging().link_bytes;  ///< the least for moves and copies on a link
+  bool delaying = false;                                  ///< rules delay what they republish
+  bool restricted_zone = false;  ///< the default zone, which no client uses, would lose messages
 
   std::uint16_t zone_of(const ClientPlan& client, const broker::Config& zones) const;
   Publication next_publication(Random& random) const;

@@ -434,8 +434,9 @@ void keep_moving(Combined& run) {
   }
 }
 
-/// More messages are buffered than a session remembers IDs, and its replica is promoted.
-void fail_over_with_long_buffer(Combined& run) {
+/// More messages are buffered than a session remembers IDs, and then it fails over or returns.
+template <bool Failover>
+void buffer_many(Combined& run) {
   const std::string node = run.node_of(0);
   run.stop_publishing();
   run.wait(2_s);
@@ -443,14 +444,15 @@ void fail_over_with_long_buffer(Combined& run) {
   run.wait(9_s);
   for (const char* topic : {"t/0", "t/1"}) run.submit_many({topic, mqtt::QoS::exactly_once}, 200);
   run.wait(1_s);
-  run.visit(0, node_after(run, node, 1), true);
+  if (Failover) run.visit(0, node_after(run, node, 1), true);
   run.wait(7_s);
 }
 
 std::vector<Regression> maintenance_regressions() {
   return {
       {"new_identifier_after_move", {{"resubscribe", "qos2"}, "none", 3}, keep_moving},
-      {"buffer_beyond_id_bounds", {{"few_ids"}, "losses", 3, 1}, fail_over_with_long_buffer},
+      {"long_buffer_at_failover", {{"few_ids"}, "losses", 3, 1}, buffer_many<true>},
+      {"long_buffer_at_restart", {{"few_ids"}, "losses", 3, 0}, buffer_many<false>},
       {"handover_on_narrow_links",
        {{"pause_minority"}, "maintenance", 3, 1},
        maintain<&Maintenance::hand_over_large_queues>},
