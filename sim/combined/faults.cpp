@@ -92,7 +92,9 @@ void Combined::remove(const std::string& node) {
         process->paused())
       continue;
     process->with_control([&](node::Control& control, Now now) {
-      control.force_leave(node::OperationId(++last_operation_), node, now);
+      // A node without a majority refuses force-leave. `cluster recover` removes all that it cannot reach.
+      if (!control.paused()) return control.force_leave(node::OperationId(++last_operation_), node, now);
+      if (std::ranges::equal(status.running_nodes, names_)) (void)control.recover(true, now);
     });
   }
   if (removed) return history_.end_cause(Outage::down, node);
