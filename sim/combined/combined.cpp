@@ -65,7 +65,8 @@ void Combined::form_cluster() {
 
 void Combined::come_to_rest() {
   over_ = true;
-  const bool with_ids = random_.percent(2);
+  // IDs are kept for an hour after a node was removed, because it may join again.
+  const bool with_ids = random_.percent(2) && names_.size() == plan_.nodes;
   scheduler.run_until(std::max(scheduler.now_us(), calm_at_));
   Violations found;
   for (const Micros end = scheduler.now_us() + settling_time_max; scheduler.now_us() < end;) {

@@ -135,8 +135,9 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
                       [&](const Outage& outage) {
                         // A message that came at once was not meant for another member first.
                         if (at_once && !is_on_path(outage.node) && !is_on_path(outage.peer)) return false;
-                        const bool holds_up = outage.span.overlaps(routed) &&
-                                              (unconfirmed || outage.kind == Outage::disk_stall);
+                        const bool holds_up =
+                            outage.span.overlaps(routed) &&
+                            (unconfirmed || outage.kind == Outage::disk_stall || delivery.at > routed.end);
                         return holds_up || routed.contains(outage.span.begin) ||
                                (buffered && when.contains(outage.span.begin));
                       });
