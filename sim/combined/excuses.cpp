@@ -56,15 +56,16 @@ bool Excuses::failed_with_replica(const std::string& client_id, Span when) const
   };
   return history_.any(unreachable, {when.begin}, [&](const Outage& one) {
     return had_session(one) &&
-           history_.any(unreachable | Outage::disk_full, one.span.widened(commit_time, 0),
-                        [&](const Outage& other) {
-                          const bool distinct = one.node != other.node || one.peer != other.peer;
-                          // The other node can return with an older state of the session, from the time when it failed.
-                          const bool in_time = when.contains(std::max(one.span.begin, other.span.begin)) ||
-                                               (one.span.begin > when.end && other.kind == Outage::crash &&
-                                                other.span.overlaps(when) && had_session(other));
-                          return distinct && in_time && ((one.kind | other.kind) & Outage::crash) != 0;
-                        });
+           history_.any(
+               unreachable | Outage::disk_full, one.span.widened(commit_time, 0), [&](const Outage& other) {
+                 const bool distinct = one.node != other.node || one.peer != other.peer;
+                 // The other node can return with an older state of the session, from the time when it failed.
+                 const bool in_time =
+                     when.contains(std::max(one.span.begin, other.span.begin)) ||
+                     (one.span.begin > when.end && other.kind == Outage::crash && other.span.overlaps(when) &&
+                      session.was_on(other.node, other.span.widened(0, 2_s)));
+                 return distinct && in_time && ((one.kind | other.kind) & Outage::crash) != 0;
+               });
   });
 }
 
@@ -82,6 +83,11 @@ bool Excuses::move_was_interrupted(const std::string& client_id, Span when) cons
   if (plan_.config.pauses_minority() && !broker::is_lane(client_id)) return false;
   return std::ranges::any_of(session.moves, [&](Span move) {
     move.end += relay_time;
+    // A node behind a broken link routes to the former node until the link is back.
+    const auto holds_up = [&](const Outage& outage) {
+      return outage.span.overlaps(when) && when.end - when.begin > relay_time;
+    };
+    if (move.begin < when.begin && history_.any(splits(), move, holds_up)) return true;
     return move.overlaps(when) &&
            (history_.any(splits(), move) || history_.any(Outage::crash, move, begins_in(move)));
   });
@@ -124,7 +130,6 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
   if (entry.publication.delay_s != 0) routed.end = delivery.at;
   const Span when = transit(delivery).widened(0, 3 * commit_time);
   const bool at_once = delivery.at - entry.published_at < 20_ms && !entry.sent_to.empty();
-  const bool unconfirmed = entry.acknowledged_at < 0 || routed.end - routed.begin > 1_s;
   const bool buffered = history_.any(unreachable, routed.widened(1_s, 0));
   const SessionHistory& member = history_.session(delivery.session);
   const auto is_on_path = [&](const std::string& node) {
@@ -135,9 +140,12 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
                       [&](const Outage& outage) {
                         // A message that came at once was not meant for another member first.
                         if (at_once && !is_on_path(outage.node) && !is_on_path(outage.peer)) return false;
-                        const bool holds_up =
-                            outage.span.overlaps(routed) &&
-                            (unconfirmed || outage.kind == Outage::disk_stall || delivery.at > routed.end);
+                        // A node that is known to be down is not chosen.
+                        const bool prompt_ack = entry.acknowledged_at >= 0 &&
+                                                entry.acknowledged_at - entry.published_at < relay_time;
+                        const bool avoided =
+                            (outage.kind & Outage::down) != 0 && prompt_ack && delivery.at <= routed.end;
+                        const bool holds_up = outage.span.overlaps(routed) && !avoided;
                         return holds_up || routed.contains(outage.span.begin) ||
                                (buffered && when.contains(outage.span.begin));
                       });
@@ -167,6 +175,17 @@ bool Excuses::took_two_paths(const Delivery& delivery) const {
         cause.kind == Outage::crash && cause.span.begin < accepted.begin &&
         history_.session(delivery.session).was_on(cause.node, {accepted.end, accepted.end});
     return !only_buffered || history_.any(unreachable, cause.span, is_another);
+  });
+}
+
+bool Excuses::may_return_after_drop(const Delivery& delivery) const {
+  const bool expires = ledger_.entries()[delivery.message].publication.expiry_s != mqtt::no_message_expiry;
+  // With wrong clocks, a direct copy can count as expired, and a relayed or buffered one not.
+  if (expires && plan_.clocks && took_two_paths(delivery)) return true;
+  const Span when = transit(delivery);
+  const bool droppable = delivery.small_queue || (expires && (plan_.clocks || when.end - when.begin > 1_s));
+  return droppable && history_.any(Outage::down | Outage::disk_stall, when, [&](const Outage& outage) {
+    return history_.session(delivery.session).was_on(outage.node, when);
   });
 }
 
@@ -204,13 +223,7 @@ Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const 
   const Span when = transit(delivery);
   if (entry.published_at < delivery.subscribed_at && history_.any(Outage::any, when))
     return "published before the subscription";
-  const bool droppable = delivery.small_queue || (entry.publication.expiry_s != mqtt::no_message_expiry &&
-                                                  (plan_.clocks || when.end - when.begin > 1_s));
-  const auto had_session = [&](const Outage& outage) {
-    return history_.session(delivery.session).was_on(outage.node, when);
-  };
-  if (droppable && history_.any(Outage::down | Outage::disk_stall, when, had_session))
-    return "an evicted or expired message returns";
+  if (may_return_after_drop(delivery)) return "an evicted or expired message returns";
   const bool switched = entry.sent_to.size() > 1 || entry.sent_to != ledger_.entries()[later].sent_to;
   if (switched && buffers_are_not_merged(delivery))
     return "a publisher switches nodes while messages are buffered";

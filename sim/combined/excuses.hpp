@@ -54,6 +54,7 @@ class Excuses {
   bool buffers_are_not_merged(const Delivery& delivery) const;
   bool group_was_disturbed(const Delivery& delivery) const;
   bool took_two_paths(const Delivery& delivery) const;
+  bool may_return_after_drop(const Delivery& delivery) const;
   bool fell_due_in_failure(const Delivery& delivery) const;
   Excuse of_sessions(const Delivery& delivery, Span when) const;
 
