@@ -59,7 +59,7 @@ bool Excuses::failed_with_replica(const std::string& client_id, Span when) const
            history_.any(
                unreachable | Outage::disk_full, one.span.widened(commit_time, 0), [&](const Outage& other) {
                  const bool distinct = one.node != other.node || one.peer != other.peer;
-                 // The other node can return with an older state of the session, from the time when it failed.
+                 // The other node can return with the session as it was at its own failure.
                  const bool in_time =
                      when.contains(std::max(one.span.begin, other.span.begin)) ||
                      (one.span.begin > when.end && other.kind == Outage::crash && other.span.overlaps(when) &&
@@ -83,6 +83,10 @@ bool Excuses::move_was_interrupted(const std::string& client_id, Span when) cons
   if (plan_.config.pauses_minority() && !broker::is_lane(client_id)) return false;
   return std::ranges::any_of(session.moves, [&](Span move) {
     move.end += relay_time;
+    // Large queues can stall a narrow link for longer than a move waits.
+    const bool stalled = plan_.faults == FaultKind::maintenance && when.end - when.begin > 3_s &&
+                         history_.any(Outage::slowness, move);
+    if (stalled && move.overlaps(when)) return true;
     // A node behind a broken link routes to the former node until the link is back.
     const auto holds_up = [&](const Outage& outage) {
       return outage.span.overlaps(when) && when.end - when.begin > relay_time;
