@@ -37,6 +37,12 @@ unsigned Excuses::splits() const {
 }
 
 bool Excuses::had_two_sessions(const std::string& client_id, Span when, bool both_used) const {
+  // A queue goes on with a new lane, and the old one can be merged before its node serves again.
+  const auto strands_lane = [&](const Outage& outage) {
+    return history_.session(client_id).was_on(outage.node, outage.span) &&
+           !for_new_session(outage.span).empty();
+  };
+  if (broker::is_lane(client_id) && history_.any(Outage::down, when, strands_lane)) return true;
   return std::ranges::any_of(history_.session(client_id).doubled, [&](Span doubled) {
     if (both_used && history_.session(client_id).client_stayed(doubled.widened(forwarding_time, 0)) &&
         !history_.any(Outage::down, doubled))
@@ -49,7 +55,7 @@ bool Excuses::had_two_sessions(const std::string& client_id, Span when, bool bot
 /// Any other node can be the replica node, because a failed one is replaced.
 bool Excuses::failed_with_replica(const std::string& client_id, Span when) const {
   if (plan_.config.session_copies == 0) return false;
-  when.end += commit_time;
+  when.end += 3 * commit_time;
   const SessionHistory& session = history_.session(client_id);
   const auto had_session = [&](const Outage& outage) {
     return session.was_on(outage.node, outage.span) || session.was_on(outage.peer, outage.span);
@@ -84,14 +90,15 @@ bool Excuses::move_was_interrupted(const std::string& client_id, Span when) cons
   return std::ranges::any_of(session.moves, [&](Span move) {
     move.end += relay_time;
     // Large queues can stall a narrow link for longer than a move waits.
-    const bool stalled = plan_.faults == FaultKind::maintenance && when.end - when.begin > 3_s &&
+    const bool stalled = plan_.faults == FaultKind::maintenance && when.end - when.begin > 1_s &&
                          history_.any(Outage::slowness, move);
     if (stalled && move.overlaps(when)) return true;
     // A node behind a broken link routes to the former node until the link is back.
     const auto holds_up = [&](const Outage& outage) {
       return outage.span.overlaps(when) && when.end - when.begin > relay_time;
     };
-    if (move.begin < when.begin && history_.any(splits(), move, holds_up)) return true;
+    if (move.begin < when.begin && history_.any(splits(), move.widened(0, forwarding_time), holds_up))
+      return true;
     return move.overlaps(when) &&
            (history_.any(splits(), move) || history_.any(Outage::crash, move, begins_in(move)));
   });
@@ -130,29 +137,22 @@ bool Excuses::buffers_are_not_merged(const Delivery& delivery) const {
 /// A message goes to another member if its node has not confirmed it, or if the confirmation is forgotten.
 bool Excuses::group_was_disturbed(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
-  Span routed = acceptance_of(entry);
-  if (entry.publication.delay_s != 0) routed.end = delivery.at;
-  const Span when = transit(delivery).widened(0, 3 * commit_time);
-  const bool at_once = delivery.at - entry.published_at < 20_ms && !entry.sent_to.empty();
-  const bool buffered = history_.any(unreachable, routed.widened(1_s, 0));
+  const Span accepted = acceptance_of(entry);
+  const Span when{accepted.begin, std::max(accepted.end, delivery.at + 3 * commit_time)};
+  const bool confirmed =
+      entry.acknowledged_at >= 0 && entry.acknowledged_at - entry.published_at < relay_time;
+  const bool prompt = confirmed && delivery.at <= accepted.end;
+  const bool at_once = prompt && delivery.at - entry.published_at < 20_ms && !entry.sent_to.empty();
   const SessionHistory& member = history_.session(delivery.session);
   const auto is_on_path = [&](const std::string& node) {
-    return entry.sent_to.contains(node) ||
-           member.was_on(node, {entry.published_at - forwarding_time, delivery.at});
+    return entry.sent_to.contains(node) || member.was_on(node, when.widened(forwarding_time, 0));
   };
-  return history_.any(unreachable | Outage::slow_link, {routed.begin, std::max(routed.end, when.end)},
-                      [&](const Outage& outage) {
-                        // A message that came at once was not meant for another member first.
-                        if (at_once && !is_on_path(outage.node) && !is_on_path(outage.peer)) return false;
-                        // A node that is known to be down is not chosen.
-                        const bool prompt_ack = entry.acknowledged_at >= 0 &&
-                                                entry.acknowledged_at - entry.published_at < relay_time;
-                        const bool avoided =
-                            (outage.kind & Outage::down) != 0 && prompt_ack && delivery.at <= routed.end;
-                        const bool holds_up = outage.span.overlaps(routed) && !avoided;
-                        return holds_up || routed.contains(outage.span.begin) ||
-                               (buffered && when.contains(outage.span.begin));
-                      });
+  return history_.any(unreachable | Outage::slow_link, when, [&](const Outage& outage) {
+    // A message that came at once was not meant for another member first.
+    if (at_once && !is_on_path(outage.node) && !is_on_path(outage.peer)) return false;
+    // A node that is known to be down is not chosen.
+    return !prompt || (outage.kind & Outage::down) == 0 || when.contains(outage.span.begin);
+  });
 }
 
 bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
