@@ -225,7 +225,8 @@ Excuse Excuses::for_duplicate(const Delivery& delivery) const {
 Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Span when = transit(delivery);
-  if (entry.published_at < delivery.subscribed_at && history_.any(Outage::any, when))
+  if (entry.published_at < delivery.subscribed_at &&
+      (history_.any(Outage::any, when) || took_two_paths(delivery)))
     return "published before the subscription";
   if (may_return_after_drop(delivery)) return "an evicted or expired message returns";
   const bool switched = entry.sent_to.size() > 1 || entry.sent_to != ledger_.entries()[later].sent_to;
