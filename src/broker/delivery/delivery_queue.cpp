@@ -103,9 +103,13 @@ void Delivery::enqueue_offline(Session& session, Outgoing&& outgoing, Now now) {
 // ---------------------------------------------------------------- limits
 
 void Delivery::enforce_length(Session& session, std::uint16_t priority, bool spared, Now now) {
-  if (session.queue->has_qos0(priority) || !(spared || keeps_surplus(session)))
+  // An arriving session gets its journal only after an older one has been merged into it.
+  const bool becomes_durable = session.moving == Moving::arriving && session.expiry_s != 0 &&
+                               session.zone->durable_sessions && journal_.begun();
+  const bool is_surplus = keeps_surplus(session) || (becomes_durable && session.zone->keeps_surplus());
+  if (session.queue->has_qos0(priority) || !(spared || is_surplus))
     return drop_evicted(session, session.queue->evict(priority), Discard::queue_full, now);
-  if (keeps_surplus(session)) ++surplus_growth_;
+  if (is_surplus) ++surplus_growth_;
 }
 
 void Delivery::SurplusSurvey::add(const Session& session) {
