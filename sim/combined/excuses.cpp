@@ -147,6 +147,11 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
   const auto is_on_path = [&](const std::string& node) {
     return entry.sent_to.contains(node) || member.was_on(node, when.widened(forwarding_time, 0));
   };
+  // A full disk keeps the message as undelivered, until its node fails.
+  const auto ends_in_failure = [&](const Outage& full) {
+    return is_on_path(full.node) && history_.any(Outage::down, full.span);
+  };
+  if (history_.any(Outage::disk_full, when, ends_in_failure)) return true;
   return history_.any(unreachable | Outage::slow_link, when, [&](const Outage& outage) {
     // A message that came at once was not meant for another member first.
     if (at_once && !is_on_path(outage.node) && !is_on_path(outage.peer)) return false;
