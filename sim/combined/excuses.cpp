@@ -141,8 +141,8 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
   const Span when{accepted.begin, std::max(accepted.end, delivery.at + 3 * commit_time)};
   const bool confirmed =
       entry.acknowledged_at >= 0 && entry.acknowledged_at - entry.published_at < relay_time;
-  const bool prompt = confirmed && delivery.at <= accepted.end;
-  const bool at_once = prompt && delivery.at - entry.published_at < 20_ms && !entry.sent_to.empty();
+  const bool in_time = confirmed && delivery.at <= accepted.end;
+  const bool at_once = in_time && delivery.at - entry.published_at < 20_ms && !entry.sent_to.empty();
   const SessionHistory& member = history_.session(delivery.session);
   const auto is_on_path = [&](const std::string& node) {
     return entry.sent_to.contains(node) || member.was_on(node, when.widened(forwarding_time, 0));
@@ -156,7 +156,7 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
     // A message that came at once was not meant for another member first.
     if (at_once && !is_on_path(outage.node) && !is_on_path(outage.peer)) return false;
     // A node that is known to be down is not chosen.
-    return !prompt || (outage.kind & Outage::down) == 0 || when.contains(outage.span.begin);
+    return !in_time || (outage.kind & Outage::down) == 0 || when.contains(outage.span.begin);
   });
 }
 
