@@ -36,7 +36,8 @@ def measure(product: Product, workload: Workload, options: argparse.Namespace) -
             fsyncs.attach(node)
             node.start()
         load = workload.run(Fleet(nodes, fsyncs, options.seconds, options.scale))
-        return asyncio.run(asyncio.wait_for(load, options.timeout))
+        cost = asyncio.run(asyncio.wait_for(load, options.timeout))
+    return cost
 
 
 def products(workload: Workload, options: argparse.Namespace) -> list[Product]:

@@ -118,7 +118,8 @@ def postgres_case(programs: pathlib.Path, count: int) -> str:
         healthy = sink_seconds(programs, far, count, count)
         lock = "set client_connection_check_interval = 200; select from d where id like '%0' for update"
         stack.enter_context(Program(root / "lock", [*psql, f"begin; {lock}", "-c", "select pg_sleep(600)"]))
-        return compare([healthy, sink_seconds(programs, far, count, count // 10 * 9)])
+        stuck = sink_seconds(programs, far, count, count // 10 * 9)
+    return compare([healthy, stuck])
 
 
 def many_case(programs: pathlib.Path, _: int) -> str:
