@@ -96,6 +96,13 @@ bool WorkerRules::run_fallbacks(const rule::Record& record, std::string_view res
   const Step step{.id = record.id, .key = record.key};
   bool handled = false;
   for (const rule::CompiledAction& fallback : action->fallbacks) {
+    // A full backlog would wait for room in itself.
+    if (fallback.kind == ActionKind::sink && fallback.resource == resource) {
+      ++counts(found->second, fallback).failed;
+      counts(found->second).last_error =
+          fmt::format("fallback {}: it needs another resource than the failed action", fallback.id);
+      continue;
+    }
     // A new id: under the record's own, nodes would take the message for a duplicate of the record.
     if (run_action(found->second, fallback, {*columns, nullptr, random_.next(), config_.name}, step))
       handled = true;
