@@ -16,7 +16,7 @@ constexpr std::string_view ctl_options[] = {"--config", "--node",  "--cookie", "
                                             "--json",   "--table", "--help"};
 constexpr std::string_view server_options[] = {"--config",   "--data-dir", "--set",       "--ports-file",
                                                "--pid-file", "--to",       "--from-emqx", "--from-mosquitto",
-                                               "--verbose",  "--help"};
+                                               "--verbose",  "--copy",     "--help"};
 /// Those with a value of their own behind them.
 constexpr std::string_view valued =
     "--config|--node|--cookie|--data-dir|--set|--to|--ports-file|--pid-file|--from-emqx|--from-mosquitto";

@@ -61,6 +61,7 @@ std::string meshmq_page() {
   text += item("--to VERSION", "With downgrade: the earlier version. Fails if anything would stop it.");
   text += item("--from-emqx FILE, --from-mosquitto FILE",
                "With check-config: translate another broker's configuration and print the result.");
+  text += item("--copy", "With adopt: mark the data as a copy, which runs no sink or bridge.");
   text += item("--verbose", "With version: also print the commit.");
   text += ".SH EXIT STATUS\n";
   text += item("0", "Success.") + item("1", "Failure; the reason is printed.") +

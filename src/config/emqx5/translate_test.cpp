@@ -258,7 +258,7 @@ TEST_F(Emqx5Test, WhatMayRestrictAccessAndIsNotAppliedIsNamedWithItsLine) {
                        "authentcation = [" + built_in + "]",
                        "allow_anonymous = false",
                        "authentication = [{mechanism = password_based, backend = ldap}]",
-                       "authentication = [{mechanism = jwt, secret = s, precondition = x}]",
+                       "authentication = [{mechanism = jwt, secret = s, only_if = x}]",
                        "authorization.sources = [{type = http}]",
                        "authorization.sources = x",
                        "plugins.states = [{name_vsn = a}]",

@@ -48,6 +48,9 @@ auth\.http(_[2-9])?\.acl_req\.params
 auth\.http(_[2-9])?\.auth_req\.headers\.[^.]+
 auth\.http(_[2-9])?\.super_req\.headers\.[^.]+
 auth\.http(_[2-9])?\.acl_req\.headers\.[^.]+
+auth\.http(_[2-9])?\.auth_req\.body
+auth\.http(_[2-9])?\.super_req\.body
+auth\.http(_[2-9])?\.acl_req\.body
 auth\.pgsql(_[2-9])?\.password
 auth\.mysql(_[2-9])?\.password
 auth\.redis(_[2-9])?\.password
