@@ -551,6 +551,17 @@ export interface components {
             clientid?: string;
             message?: string;
         };
+        ParkedKey: {
+            key: string;
+            messages: number;
+            attempts: number;
+            error: string;
+        };
+        ParkedKeys: {
+            keys: number;
+            messages: number;
+            listed: components["schemas"]["ParkedKey"][];
+        };
         Password: {
             username: string;
             password: string;
@@ -743,17 +754,6 @@ export interface components {
             timestamp: number;
             error: string;
             record: unknown;
-        };
-        ParkedKeys: {
-            keys: number;
-            messages: number;
-            listed: components["schemas"]["ParkedKey"][];
-        };
-        ParkedKey: {
-            key: string;
-            messages: number;
-            attempts: number;
-            error: string;
         };
         SinkDeadLetterCount: {
             count: number;
