@@ -118,7 +118,7 @@ class Locks:
             eventually(lambda: abs(self.milliseconds_waited() - before) > 300, "a retry that waits")
         finally:
             self.set_partly_down(False)
-        wait_figure(self.node, "written", 1)
+        wait_figure(self.node, "written", 2)
 
 
 class WebHook(Outcomes, SceneTest):
