@@ -159,13 +159,14 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, const 
 
 /// Also used instead of RocksDB's Resume(), which may keep the failed write-ahead log: the next write to it
 /// would abort the process.
-Result<void> Database::open_files() {
+Result<void> Database::open_files(bool preallocates) {
   const std::uint64_t visible = rocks_ ? rocks_->db->GetLatestSequenceNumber() : 0;
   reader_.wait();
   reclaimer_.reset();
   rocks_.reset();
   rocksdb::DBOptions options = database_options();
   if (env_ != nullptr) options.env = env_;
+  options.allow_fallocate = preallocates;
   if (contents_ == Contents::journal)
     options.max_total_wal_size = std::min(options.max_total_wal_size, log_bytes_for_disk(path_));
   Opened opened = open_checked(path_, std::move(options), confirmed_, written_);
@@ -351,7 +352,8 @@ bool Database::compaction_lacks_space() const {
 }
 
 void Database::resume_compactions() {
-  if (open_files() && journal()) start_compactions();
+  // A new log and manifest would take the last room in advance, which the compaction needs.
+  if (open_files(false) && journal()) start_compactions();
 }
 
 void Database::confirm() {

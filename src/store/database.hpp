@@ -88,7 +88,7 @@ class Database {
  private:
   Database(std::string path, Contents contents, rocksdb::Env* env);
   Result<void> check(const std::string& node);
-  Result<void> open_files();
+  Result<void> open_files(bool preallocates = true);
   /// Loads the catalog of a journal if necessary.
   Result<node::segments::SegmentStore*> journal() const;
   Result<node::StorePage> read_raw(const node::StoreQuery& query) const;

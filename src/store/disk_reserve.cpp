@@ -32,14 +32,15 @@ std::uint64_t allocated_bytes(const std::string& path) {
 bool DiskReserve::take() {
   if (held_) return true;
   // Reuses the reserve of a process that was killed.
-  if (bytes_ == 0) bytes_ = std::min(bytes_max, allocated_bytes(path_));
-  if (bytes_ >= bytes_min && allocated_bytes(path_) >= bytes_) return held_ = true;
-  const std::uint64_t half = free_bytes(path_) / 2;
-  if (half < std::max(bytes_, bytes_min)) return false;
-  bytes_ = std::min(bytes_max, half);
+  if (largest_ == 0) largest_ = std::min(bytes_max, allocated_bytes(path_));
+  if (largest_ >= bytes_min && allocated_bytes(path_) >= largest_) return held_ = true;
+  // The first reserve may have been half of an empty volume, which never has quite as much room again.
+  const std::uint64_t bytes = std::min(bytes_max, free_bytes(path_) / 2);
+  if (bytes < std::max(largest_ / 4 * 3, bytes_min)) return false;
+  largest_ = std::max(largest_, bytes);
   const int fd = ::open(path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0640);
   if (fd < 0) return false;
-  const int error = ::fallocate(fd, 0, 0, static_cast<off_t>(bytes_)) == 0 ? 0 : errno;
+  const int error = ::fallocate(fd, 0, 0, static_cast<off_t>(bytes)) == 0 ? 0 : errno;
   ::close(fd);
   held_ = error == 0 || error == EOPNOTSUPP;
   if (error != 0) ::unlink(path_.c_str());

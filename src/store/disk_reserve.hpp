@@ -14,7 +14,7 @@ class DiskReserve {
 
   explicit DiskReserve(std::string path) : path_(std::move(path)) {}
 
-  /// Reserves at most half of the free space; a second time only if twice the first amount is free. Returns
+  /// Reserves at most half of the free space; again only if one and a half times its largest size is free. Returns
   /// false if the disk is too full. A file system that cannot preallocate needs no reserve.
   bool take();
   /// Frees the reserve. Returns false if it was already freed.
@@ -24,7 +24,7 @@ class DiskReserve {
 
  private:
   std::string path_;
-  std::uint64_t bytes_ = 0;  ///< size of the reserve
+  std::uint64_t largest_ = 0;  ///< size of the largest reserve so far
   bool held_ = false;
 };
 
