@@ -214,6 +214,7 @@ void Broker::tick(Now now) {
   parts_->life.tick(now);
   if (parts_->world.paced.tick(now)) ++parts_->world.metrics.session_jobs_overdue;
   parts_->world.metrics.session_dedup_overflow += parts_->world.journal.take_dedup_overflow();
+  parts_->world.metrics.session_store_unshared = parts_->world.journal.unshared_messages();
   for (const ConnId hung : parts_->world.shared.stranded().tick(now))
     parts_->closing.fail_hung(hung, "no PUBACK within broker.shared_ack_timeout", now);
   parts_->transfer.tick(now);

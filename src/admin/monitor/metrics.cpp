@@ -118,6 +118,7 @@ constexpr Named table[] = {
     {"session.created", &M::session_created},
     {"session.discarded", &M::session_discarded},
     {"session.dedup.overflow", &M::session_dedup_overflow},
+    {"session_store.unshared", &M::session_store_unshared},
     {"session.jobs.overdue", &M::session_jobs_overdue},
     {"session.order.overflow", &M::session_order_overflow},
     {"session.resumed", &M::session_resumed},

@@ -105,6 +105,7 @@ struct Metrics {
   std::uint64_t subscriptions_exclusive_lost = 0;  ///< another client had held them for longer
   std::uint64_t session_jobs_overdue = 0;          ///< see PacedJobs::patience
   std::uint64_t session_dedup_overflow = 0;        ///< see DedupLimits
+  std::uint64_t session_store_unshared = 0;        ///< see SharedMessages::messages_max
   std::uint64_t session_order_overflow = 0;        ///< see ArrivalBuffer::buffered_max
   std::uint64_t session_discarded = 0;
   std::uint64_t session_terminated = 0;

@@ -130,6 +130,7 @@ class SessionJournal {
   void set_legacy_ids(bool on) { legacy_ids_ = on; }
   /// The ids that DedupLimits have cost since the last call.
   std::uint64_t take_dedup_overflow() { return std::exchange(dedup_overflow_, 0); }
+  std::uint64_t unshared_messages() const { return shared_.overflow(); }
 
   // --- paging: journal_pages.cpp
   /// Reduces the resident messages of an offline queue to Paging::front.

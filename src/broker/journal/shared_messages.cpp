@@ -24,7 +24,10 @@ mqtt::MessagePtr SharedMessages::intern(mqtt::MessagePtr message) {
     return it->second.message;
   }
   if (added_bytes_ >= unswept_bytes_max) sweep();
-  if (entries_.size() >= messages_max && !is_large(*message)) return message;
+  if (entries_.size() >= messages_max && !is_large(*message)) {
+    ++overflow_;
+    return message;
+  }
   added_bytes_ += message->footprint();
   entries_[key] = {message, now_};
   return message;

@@ -28,6 +28,8 @@ class SharedMessages {
   std::size_t size() const { return entries_.size(); }
   /// An equal message that is in memory already, or else the argument.
   mqtt::MessagePtr intern(mqtt::MessagePtr message);
+  /// How often a message was not listed because of `messages_max`.
+  std::uint64_t overflow() const { return overflow_; }
   void tick(TimePoint now);
 
  private:
@@ -40,7 +42,8 @@ class SharedMessages {
 
   std::unordered_map<std::uint64_t, Entry> entries_;  ///< by a hash of id and size
   std::size_t added_bytes_ = 0;                       ///< since the last sweep
-  TimePoint now_{};                                   ///< to the second
+  std::uint64_t overflow_ = 0;
+  TimePoint now_{};  ///< to the second
 };
 
 }  // namespace meshmq::broker

@@ -34,6 +34,7 @@ TEST(SharedMessagesTest, AFullTableTakesOnlyLargeMessages) {
     held.push_back(table.intern(message_with_id(held.size())));
   table.intern(message_with_id(1, std::string(5000, 'x')));
   EXPECT_EQ(table.size(), SharedMessages::messages_max + 1);
+  EXPECT_EQ(table.overflow(), 5U);
 }
 
 class Broadcasts : public Journal {
