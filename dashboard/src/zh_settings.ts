@@ -34,6 +34,8 @@ export const zhSettings: Record<string, string> = {
     "尝试加载钩子服务器的间隔，无论如何设置都不超过 1s；false：放弃启动时不可用的服务器",
   "Above 0, hook servers are queried before the other backends, unless auth_order or acl_order names exhook":
     "大于 0 时，先于其他后端查询钩子服务器，除非 auth_order 或 acl_order 中列出了 exhook",
+  "Value of the variable zone in preconditions; empty: the zone's name":
+    "前置条件中变量 zone 的值；留空表示使用区域名称",
   "Zone whose settings apply where this zone has none": "本区域未设置的项沿用该区域的设置",
   "Address of the hook server: `http://host:port`, or `https://host:port` for TLS":
     "钩子服务器的地址：`http://host:port`，使用 TLS 时为 `https://host:port`",

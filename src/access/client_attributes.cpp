@@ -112,11 +112,14 @@ struct PreconditionExpression {
   rule::AttributeExpression expression;
   rule::Variables environment;
   std::map<std::uint16_t, std::string> listeners;  ///< by port
+  std::map<std::string, std::string> zone_aliases;
 
   std::optional<bool> operator()(const node::AuthQuestion& client) const {
     rule::Value variables = client_variables(client, {});
     variables.set("cn", client.cn).set("cert_common_name", client.cn);
-    variables.set("dn", client.dn).set("cert_subject", client.dn).set("zone", name_in_emqx(client.zone));
+    variables.set("dn", client.dn).set("cert_subject", client.dn);
+    variables.set("zone", name_in_emqx(zone_aliases.contains(client.zone) ? zone_aliases.at(client.zone)
+                                                                          : client.zone));
     variables.set("listener", listeners.contains(client.port) ? listeners.at(client.port) : "");
     rule::Value attributes = rule::Value::object();
     for (const auto& [name, value] : client.attributes) attributes.set(name, value);
@@ -161,7 +164,8 @@ Result<node::Preconditions> make_preconditions(const config::Config& config) {
     if (!expression)
       return fail(Errc::invalid_argument,
                   fmt::format("auth.{}.precondition: {}", backend, expression.error().message));
-    conditions[backend] = PreconditionExpression{*expression, config.node.rules.variables, listeners};
+    conditions[backend] = PreconditionExpression{*expression, config.node.rules.variables, listeners,
+                                                 config.access.zone_aliases};
   }
   return conditions;
 }

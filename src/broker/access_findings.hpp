@@ -2,8 +2,12 @@
 // What connected clients and stored sessions hold that the access policy no longer allows.
 
 #include <cstddef>
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
+
+#include "base/time.hpp"
 
 namespace meshmq::broker {
 
@@ -34,6 +38,10 @@ struct ReviewOptions {
   /// Rights depend on more than the tables and the file in their default order.
   bool has_acl_backends = false;
   std::vector<std::string> authenticators{};
+  /// When each of these backends was last deleted or got a new key, which voids its earlier results.
+  std::map<std::string, TimePoint> replaced_at{};
+  /// The zones that new clients get, by the port of the listener.
+  std::map<std::uint16_t, std::uint16_t> zones{};
 };
 
 }  // namespace meshmq::broker

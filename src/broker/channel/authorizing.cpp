@@ -36,14 +36,18 @@ void replace_layers(std::vector<AclLayer>& layers, std::vector<AclLayer> newer) 
 /// For a client that got its backend data after it had connected.
 void note_will(CachedAuthorization& cached_auth, const Session& session, const Config& config) {
   const mqtt::Message& will = *session.will->message;
-  std::string_view name = will.topic();
-  if (config.delayed) name = topic::final_topic(name);
-  if (session.view) name.remove_prefix(session.view->hidden(name));
-  cached_auth.will_topic = name;
+  cached_auth.will_topic = will_topic_for_acl(session, config);
   cached_auth.will_flags = {will.qos(), will.retain()};
 }
 
 }  // namespace
+
+std::string_view will_topic_for_acl(const Session& session, const Config& config) {
+  std::string_view name = session.will->message->topic();
+  if (config.delayed) name = topic::final_topic(name);
+  if (session.view) name.remove_prefix(session.view->hidden(name));
+  return name;
+}
 
 AdmissionToken Authorizing::token_for(const Channel& channel) {
   return AdmissionToken(Token{channel.generation} << 32 | own_token | channel.conn.value);

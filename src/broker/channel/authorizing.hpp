@@ -16,6 +16,9 @@
 
 namespace meshmq::broker {
 
+/// Without delay and mountpoint. The session must have a will.
+std::string_view will_topic_for_acl(const Session& session, const Config& config);
+
 /// Rules are fetched again only when they are used after expiring, so an idle client causes no backend load.
 /// A packet that needs a response stays unread until that arrives. Thread rule: one owner.
 class Authorizing {

@@ -27,6 +27,7 @@ struct Access {
   std::set<std::string, std::less<>> named_backends;  ///< those of which a key is set
   std::set<std::string, std::less<>> disabled_backends;
   std::map<std::string, std::string> preconditions;  ///< by the name of the backend
+  std::map<std::string, std::string> zone_aliases;   ///< by the name of the zone
 };
 
 }  // namespace meshmq::config

@@ -121,6 +121,7 @@ class ListenerTranslator {
     if (needs_zone && t_.root["zones"][own])
       t_.refuse(t_.root["zones"][own], fmt::format("rename this zone: {} needs its name", place_.path));
     const std::string name = needs_zone ? own : own_name(zone_);
+    if (needs_zone) t_.imply(prefix + "auth_alias", own_name(zone_));
     translate_mountpoint(name);
     if (name == default_name) return;
     translate_zone(t_, zone_, name);

@@ -335,6 +335,11 @@ constexpr Key access_table[] = {
      "Maximum number of auth.http.acl_req results cached per connection, for publish and for subscribe",
      worker_access<&B::acl_cache_max>,
      {0, UINT32_MAX}},
+    {"zone.*.auth_alias", Type::text, at_once, "",
+     "Value of the variable zone in preconditions; empty: the zone's name",
+     [](Target& t, const Value& v) {
+       if (!v.text.empty()) t.config.access.zone_aliases.emplace(name_in("zone.*", t.key), v.text);
+     }},
     {"zone.*.inherits", Type::text, at_once, "", "Zone whose settings apply where this zone has none",
      [](Target&, const Value&) { /* see merge() */ }},
     {"zone.*.auth_order", Type::text, at_once, "", "Overrides auth_order for this zone",

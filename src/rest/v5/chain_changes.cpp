@@ -31,6 +31,17 @@ bool is_external_backend(std::string_view name) {
   return name != "mnesia" && name != "file";
 }
 
+bool is_limit_key(std::string_view key) {
+  return key.ends_with("timeout") || key.ends_with(".pool") || key.ends_with(".pool_size");
+}
+
+/// Such a key has no bearing on how a backend is queried, or how its results are read.
+bool is_connection_key(std::string_view key) {
+  const std::string_view option = key.substr(key.find('.', key.find('.') + 1) + 1);
+  return is_limit_key(key) || option.starts_with("ssl") || option == "server" || option == "database" ||
+         option == "username" || option == "password";
+}
+
 }  // namespace
 
 ChainChanges::ChainChanges(admin::Context& context, const ChainObjects& running, Chain chain)
@@ -137,9 +148,8 @@ Result<void> ChainChanges::create(const rule::Value& wanted) {
 bool ChainChanges::differs(const std::string& backend, const std::string& key,
                            const std::string& wanted) const {
   if (keys_.is_in_effect(key, wanted)) return false;
-  const bool is_limit = key.ends_with("timeout") || key.ends_with(".pool") || key.ends_with(".pool_size");
   const config::Key* row = config::find_key(key);
-  if (row == nullptr || !is_limit || !running_.serves_both(backend)) return true;
+  if (row == nullptr || !is_limit_key(key) || !running_.serves_both(backend)) return true;
   const auto has = config::parse_value(row->type, running_.value(key), row->range, row->words);
   const auto wants = config::parse_value(row->type, wanted, row->range, row->words);
   return !has || !wants || has->number <= wants->number;
@@ -150,13 +160,38 @@ bool ChainChanges::is_shared(const std::string& backend) const {
          running_.serves_other_zone(Chain::authorization, backend);
 }
 
+bool ChainChanges::survives_translation(const KeyValues& shown) const {
+  return std::ranges::all_of(shown, [this](const auto& one) {
+    return is_connection_key(one.first) || one.second.find(redacted) != std::string::npos ||
+           keys_.is_in_effect(one.first, one.second);
+  });
+}
+
+Result<std::string> ChainChanges::set_connection(const std::string& backend, KeyValues shown,
+                                                 const KeyValues& wanted) {
+  for (const auto& [key, value] : wanted) {
+    if (value == shown[key]) continue;
+    if (!is_connection_key(key)) {
+      return fail(
+          Errc::invalid_argument,
+          fmt::format(
+              "auth.{} has settings that an object of EMQX 5 cannot express, so {} cannot be changed here; "
+              "use `meshmq_ctl conf apply`, or delete the backend and create it again",
+              backend, key));
+    }
+    keys_.set(key, value);
+  }
+  return backend;
+}
+
 Result<std::string> ChainChanges::rewrite(const std::string& backend, const rule::Value& current,
                                           const rule::Value& wanted, bool may_differ) {
   if (backend == "file") return set_file(wanted, current).map([&] { return backend; });
   auto keys = keys_of(wanted, backend);
   if (!keys) return tl::unexpected(keys.error());
+  const KeyValues shown = keys_of(current, backend).value_or(TranslatedKeys()).stated;
   // What the request leaves out returns to its default.
-  for (const auto& [key, value] : keys_of(current, backend).value_or(TranslatedKeys()).stated) {
+  for (const auto& [key, value] : shown) {
     if (!keys->implied.contains(key)) keys->stated.try_emplace(key);
   }
   if (std::ranges::none_of(keys->stated,
@@ -164,6 +199,8 @@ Result<std::string> ChainChanges::rewrite(const std::string& backend, const rule
     return backend;
   if (!may_differ && is_external_backend(backend))
     return fail(Errc::already_exists, chain_id(chain_, current) + " exists with other settings; use PUT");
+  if (is_external_backend(backend) && !survives_translation(shown))
+    return set_connection(backend, shown, keys->stated);
   // A script adds it after its other authenticators, not knowing that it is there already.
   if (!may_differ && authenticates() && keys_.value("auth.mnesia.require_password").empty())
     (void)move_to(order_, backend, "rear");

@@ -37,6 +37,10 @@ class ChainChanges {
                               const rule::Value& wanted, bool may_differ);
   bool differs(const std::string& backend, const std::string& key, const std::string& wanted) const;
   bool is_shared(const std::string& backend) const;
+  /// Whether the object that the API shows for a backend translates back to its keys.
+  bool survives_translation(const KeyValues& shown) const;
+  /// For a backend whose object does not: refuses any change of its queries.
+  Result<std::string> set_connection(const std::string& backend, KeyValues shown, const KeyValues& wanted);
   void set_enabled(const std::string& backend, bool enabled);
   std::string order_text() const;
 

@@ -68,7 +68,7 @@ class ListenerChange {
     KeyValues options = with_prefix(translated, fmt::format("zone.{}_it.", kind_), prefix);
     if (!options.empty() || has("zone")) wanted[key_ + ".zone"] = options.empty() && !stays ? base : own;
     if (options.empty() && !stays) return;
-    if (!stays && base != own) options[prefix + "inherits"] = base;
+    if (!stays && base != own) options[prefix + "inherits"] = options[prefix + "auth_alias"] = base;
     // A zone that was translated from a file is a copy, and inherits nothing.
     const bool is_copy = !options.contains(prefix + "inherits") && keys_.value(prefix + "inherits").empty();
     KeyValues inherited =

@@ -16,8 +16,11 @@ constexpr Duration hook_stop_stage_time = std::chrono::seconds(2);
 
 }  // namespace
 
-void HookThread::configure(std::vector<Wanted> wanted) {
-  boost::asio::post(io_, [this, servers = std::move(wanted)] { prepare(servers); });
+void HookThread::configure(std::vector<Wanted> wanted, bool is_startup) {
+  boost::asio::post(io_, [this, servers = std::move(wanted), is_startup] {
+    optional_wait_ends_ = is_startup ? TimePoint::max() : net::read_clock().mono + optional_server_wait;
+    prepare(servers);
+  });
 }
 
 void HookThread::prepare(const std::vector<Wanted>& wanted) {
@@ -41,8 +44,12 @@ void HookThread::prepare(const std::vector<Wanted>& wanted) {
   serve_soon();
 }
 
-void HookThread::switch_when_loaded() {
-  if (!std::ranges::all_of(wanted_, [](const auto* server) { return server->status().is_known(); })) return;
+void HookThread::switch_when_loaded(Now now) {
+  const auto is_awaited = [&](const exhook::HookServer* server) {
+    const exhook::ServerStatus& status = server->status();
+    return !status.is_known() && (status.fails_closed_unloaded() || now.mono < optional_wait_ends_);
+  };
+  if (std::ranges::any_of(wanted_, is_awaited)) return;
   is_switching_ = false;
   dispatcher_.set_order(wanted_);
   outputs_.status(dispatcher_.status(), true);
@@ -104,7 +111,7 @@ void HookThread::serve() {
   serve_is_posted_ = false;
   const Now now = net::read_clock();
   for (const Server& server : servers_) server.channel->serve(*server.client, now);
-  if (is_switching_) switch_when_loaded();
+  if (is_switching_) switch_when_loaded(now);
   if (dispatcher_.take_changed()) outputs_.status(dispatcher_.status(), true);
   for (auto& [to, reply] : dispatcher_.take_replies()) outputs_.reply(to, std::move(reply));
   if (stage_ != Stage::running) continue_stop(now);

@@ -29,13 +29,16 @@ class HookThread {
     GrpcTarget target;
     bool changed = true;  ///< false: the server of this name stays as it is
   };
+  /// How long a change on a running node waits for a server whose failures are ignored. Logins wait meanwhile,
+  /// and would be refused after 10 seconds.
+  static constexpr Duration optional_server_wait = std::chrono::seconds(5);
 
   HookThread(exhook::BrokerInfo broker, Outputs outputs, Logger log)
       : outputs_(std::move(outputs)), dispatcher_(std::move(broker), log) {}
   ~HookThread() { stop(); }
 
   /// Replaces the servers. The former ones serve until the new ones have loaded, and finish their calls.
-  void configure(std::vector<Wanted> wanted);
+  void configure(std::vector<Wanted> wanted, bool is_startup);
   Result<void> start();
   void submit(exhook::Batch batch);
   /// Sends the buffered events and OnProviderUnloaded, for two seconds each at most, and joins the thread.
@@ -52,7 +55,7 @@ class HookThread {
   };
 
   void prepare(const std::vector<Wanted>& wanted);
-  void switch_when_loaded();
+  void switch_when_loaded(Now now);
   /// True once it can be destroyed.
   bool retire(Server& server, Now now);
   void tick();
@@ -68,6 +71,7 @@ class HookThread {
   exhook::Dispatcher dispatcher_;
   exhook::Dispatcher::Order wanted_;
   std::uint64_t configurations_ = 0;
+  TimePoint optional_wait_ends_{};
   bool is_switching_ = false;
   bool serve_is_posted_ = false;
   Stage stage_ = Stage::running;

@@ -42,11 +42,31 @@ void AccessReviews::request(bool removes, Done done) {
   if (is_idle) start();
 }
 
-void AccessReviews::start() {
-  broker::ReviewOptions options{reviews_.front().removes, access_.has_acl_backends()};
+std::vector<std::string> AccessReviews::authenticators() const {
+  std::vector<std::string> names;
   for (const node::AuthMember& member : access_.chain().members()) {
-    if (member.is_asked(node::AuthQuestion::About::connect)) options.authenticators.push_back(member.name);
+    if (member.is_asked(node::AuthQuestion::About::connect)) names.push_back(member.name);
   }
+  return names;
+}
+
+void AccessReviews::configured(const config::Config& config, const std::set<std::string>& changed) {
+  for (const std::string& name : std::exchange(policy_.authenticators, authenticators())) {
+    const bool has_new_key =
+        changed.contains("auth." + name + ".secret") || changed.contains("auth." + name + ".pubkey");
+    if (has_new_key || std::ranges::count(policy_.authenticators, name) == 0)
+      policy_.replaced_at[name] = net::read_clock().mono;
+  }
+  policy_.zones.clear();
+  for (const config::Listener& listener : config.listeners) {
+    if (std::ranges::count(config.listeners, listener.port, &config::Listener::port) == 1)
+      policy_.zones[listener.port] = listener.zone_index;
+  }
+}
+
+void AccessReviews::start() {
+  const broker::ReviewOptions options{reviews_.front().removes, access_.has_acl_backends(), authenticators(),
+                                      policy_.replaced_at, policy_.zones};
   if (options.removes) await_orders(workers_);
   started_at_ = net::read_clock().mono;
   const auto reply = [this](const broker::AccessFindings& found) {

@@ -4,8 +4,10 @@
 #include <boost/asio/io_context.hpp>
 #include <deque>
 #include <functional>
+#include <set>
 
 #include "broker/access_findings.hpp"
+#include "config/contract/config.hpp"
 #include "net/loop/worker_thread.hpp"
 #include "node/access/access_admin.hpp"
 
@@ -20,6 +22,8 @@ class AccessReviews {
                 node::AccessAdmin& access, Logger log)
       : io_(io), workers_(std::move(workers)), access_(access), log_(log) {}
 
+  /// Call it whenever the chain has been configured. `changed` are the keys with new values.
+  void configured(const config::Config& config, const std::set<std::string>& changed);
   void request(bool removes, Done done);
   /// `enforces`: auth.revocation.
   void tick(bool enforces, Now now);
@@ -33,6 +37,7 @@ class AccessReviews {
     std::size_t replies = 0;
     broker::AccessFindings findings{};
   };
+  std::vector<std::string> authenticators() const;
   void start();
   void take(const broker::AccessFindings& found);
   void report(const Review& review);
@@ -41,7 +46,8 @@ class AccessReviews {
   const std::vector<net::WorkerThread*> workers_;
   node::AccessAdmin& access_;
   const Logger log_;
-  std::deque<Review> reviews_;  ///< the first one runs
+  broker::ReviewOptions policy_;  ///< as of configured()
+  std::deque<Review> reviews_;    ///< the first one runs
   std::optional<std::uint64_t> revision_;
   TimePoint started_at_{};
   TimePoint due_ = TimePoint::max();

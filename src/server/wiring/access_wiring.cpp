@@ -71,6 +71,7 @@ Result<void> AccessWiring::apply_changed() {
   const auto affects_acl = backends_.configure(config, changed_);
   if (!affects_acl) return tl::unexpected(affects_acl.error());
   sources_changed_ = sources_changed_ || *affects_acl;
+  reviews_.configured(config, changed_);
   if (std::ranges::none_of(changed_, [](const std::string& key) { return key.starts_with("exhook."); }))
     return {};
   await_orders(parts_.workers);

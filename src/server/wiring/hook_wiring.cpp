@@ -59,13 +59,14 @@ Result<void> HookWiring::configure(const config::Config& config, const std::set<
   const access::AclFile acl = read_acl(effective_acl(config.access));
   if (const std::string warning = acl.rules ? unreachable_hook(config, *acl.rules) : ""; !warning.empty())
     log_.warning("{}", warning);
-  if (!thread_) return start_thread(config, std::move(wanted));
-  thread_->configure(std::move(wanted));
+  if (!thread_) return start_thread(config, std::move(wanted), changed.empty());
+  thread_->configure(std::move(wanted), false);
   ++configurations_;
   return {};
 }
 
-Result<void> HookWiring::start_thread(const config::Config& config, std::vector<HookThread::Wanted> wanted) {
+Result<void> HookWiring::start_thread(const config::Config& config, std::vector<HookThread::Wanted> wanted,
+                                      bool is_startup) {
   broker_ = {config.node.name, std::string(context_->host.version()), config.discovery.cluster,
              context_->started.mono};
   thread_.emplace(broker_,
@@ -76,7 +77,7 @@ Result<void> HookWiring::start_thread(const config::Config& config, std::vector<
 
   for (const HookThread::Wanted& server : wanted)
     context_->hook_servers.push_back({.settings = server.settings});
-  thread_->configure(std::move(wanted));
+  thread_->configure(std::move(wanted), is_startup);
   ++configurations_;
   attach_workers();
   return thread_->start();

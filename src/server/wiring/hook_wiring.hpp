@@ -24,7 +24,7 @@ class HookWiring {
 
   /// Keeps `context.hook_servers` current.
   void attach(admin::Context& context) { context_ = &context; }
-  /// Servers without a key among `changed` keep their connections.
+  /// Servers without a key among `changed` keep their connections. It is empty only at startup.
   Result<void> configure(const config::Config& config, const std::set<std::string>& changed);
   /// Called when is_loading() ends.
   std::function<void()> on_loaded;
@@ -36,7 +36,8 @@ class HookWiring {
 
  private:
   void attach_workers();
-  Result<void> start_thread(const config::Config& config, std::vector<HookThread::Wanted> wanted);
+  Result<void> start_thread(const config::Config& config, std::vector<HookThread::Wanted> wanted,
+                            bool is_startup);
   void take_status(exhook::Status status);
   void warn_of_bypass(node::Control& control);
   // These run on the hook thread.

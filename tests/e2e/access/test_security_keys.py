@@ -56,6 +56,8 @@ NO_EFFECT_ON_RIGHTS = [
     "zone.*.mountpoint_allow_empty",
     # These need the files of EMQX 5, and are tested in test_pins.py.
     "migration.{emqx_multi_tenancy,implied_tls_listeners}",
+    # Needs a precondition, and is tested in test_changed_backends.py.
+    "zone.*.auth_alias",
     # Only raises an alarm.
     "os_mon.certificate_warning",
 ]
