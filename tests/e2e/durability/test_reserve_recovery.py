@@ -32,15 +32,16 @@ class ReserveRecovery(free_space.Volumes):
         wait_no_alarm(node, free_space.ALARM)
 
     def test_a_deleted_backlog_frees_space_after_the_reserve_is_used_up(self):
-        (node,) = self.start(300, settings=free_space.UNLIMITED)
-        self.queue(node, "unwanted", 24)
-        self.queue(node, "wanted", 9)
+        (node,) = self.start(255, settings=free_space.UNLIMITED)
+        self.queue(node, "unwanted", 23)
+        self.queue(node, "wanted", 10)
         time.sleep(2)  # for the flushes, whose end frees space
-        (node.data / "sessions" / "reserve").unlink()
+        for reserve in node.data.glob("**/reserve"):
+            reserve.unlink()
         self.take_space(node, 0)
         node.ctl("clients", "kick", "unwanted")
         eventually(lambda: free(node) > 20 * MB, "the space of the backlog")
-        self.expect_messages(self.resume(node, "wanted"), 4 * 9)
+        self.expect_messages(self.resume(node, "wanted"), 4 * 10)
 
 
 if __name__ == "__main__":
