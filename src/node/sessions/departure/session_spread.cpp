@@ -6,7 +6,6 @@
 
 #include "base/hash.hpp"
 #include "broker/contract/lane_name.hpp"
-#include "node/sessions/departure/session_handover.hpp"
 
 namespace meshmq::node {
 
@@ -63,12 +62,13 @@ void SessionSpread::cancel() {
   count_.reset();
   clients_.clear();
   lanes_.clear();
-  planned_.clear();
+  offers_.cancel();
 }
 
 void SessionSpread::list() {
   cancel();
-  moved_ = 0;
+  // There is no deadline, so only the time between two ticks is made up for.
+  offers_.begin(Duration(200));
   unanswered_ = config_.workers;
   tell_workers(ports_, config_.workers, ListMovableSessions{round_});
 }
@@ -113,7 +113,8 @@ void SessionSpread::plan(const SessionCounts& others, std::size_t tolerance) {
   if (!shares.empty()) std::ranges::sort(clients, {}, rank);
   auto next = clients.begin();
   for (const auto& [node, share] : shares) {
-    for (std::size_t i = 0; i < share; ++i) planned_.emplace_back(std::move(*next++)).node = node;
+    for (std::size_t i = 0; i < share; ++i, ++next)
+      offers_.add({std::move(next->client_id), node, next->stamp});
   }
 }
 
@@ -127,57 +128,32 @@ void SessionSpread::plan_lanes(const SessionCounts& others) {
   std::ranges::sort(lanes, {}, &Candidate::client_id);
   std::map<std::string_view, std::size_t> here;
   for (const Candidate& lane : lanes) ++here[broker::resource_of_lane(lane.client_id)];
-  for (Candidate& lane : lanes) {
+  for (const Candidate& lane : lanes) {
     if (broker::is_queue_lane(lane.client_id)) {
-      lane.node = nodes[hash_bytes(main_lane_of_queue(lane.client_id)) % nodes.size()];
-      if (lane.node != config_.name) planned_.push_back(lane);
+      const std::string& node = nodes[hash_bytes(main_lane_of_queue(lane.client_id)) % nodes.size()];
+      if (node != config_.name) offers_.add({lane.client_id, node, lane.stamp});
       continue;
     }
     const std::string_view sink = broker::resource_of_lane(lane.client_id);
-    lane.node =
+    const std::string& node =
         nodes[(hash_bytes(sink) % nodes.size() + broker::index_of_lane(lane.client_id)) % nodes.size()];
-    if (lane.node != config_.name && here[sink] > 1) planned_.push_back(lane);
+    if (node != config_.name && here[sink] > 1) offers_.add({lane.client_id, node, lane.stamp});
   }
 }
 
 // ---------------------------------------------------------------- offers
 
 void SessionSpread::tick(bool rebalancing, Now now) {
-  const auto rate = static_cast<double>(config_.handover_rate);
-  const std::chrono::duration<double> elapsed = now.mono - std::exchange(ticked_at_, now.mono);
-  credit_ = std::min(credit_ + rate * elapsed.count(), rate / 5 + 1);
-  std::erase_if(offered_, [&](const Candidate& one) {
-    const bool gone = moves_.is_leaving(one.client_id) || !moves_.has_session(one.client_id);
-    moved_ += gone ? 1 : 0;
-    return gone ||
-           (one.offered_at + SessionHandover::offer_wait <= now.mono && !moves_.is_streaming(one.client_id));
-  });
+  offers_.collect(now);
   // This node hands its sessions over anyway.
-  if (!moves_.accepts_offers()) return planned_.clear();
+  if (!moves_.accepts_offers()) return offers_.cancel();
   // A stopping node has a deadline, and its moves load every node as much as these.
-  if (!planned_.empty() && !some_peer_is_stopping(cluster_)) offer_more(now);
+  if (busy() && !some_peer_is_stopping(cluster_)) offers_.send(now);
   if (promoted_.empty() || rebalancing || busy() || unanswered_ != 0 ||
       now.mono < promoted_at_ + failover_wait)
     return;
   for_failover_ = true;
   list();
-}
-
-void SessionSpread::offer_more(Now now) {
-  const auto has_room = [&] {
-    return credit_ >= 1 && !moves_.is_saturated(planned_.front().node) &&
-           offered_.size() + moves_.leaving_count() < SessionHandover::under_way_max;
-  };
-  for (; !planned_.empty() && has_room(); planned_.pop_front()) {
-    Candidate& next = planned_.front();
-    const bool unchanged = moves_.has_session(next.client_id) && !moves_.is_leaving(next.client_id) &&
-                           moves_.row_of(next.client_id).stamp == next.stamp;
-    if (!unchanged || !cluster_.running(next.node) || !cluster_.seen_by_all(next.node)) continue;
-    moves_.offer(next.client_id, next.node);
-    --credit_;
-    next.offered_at = now.mono;
-    offered_.push_back(std::move(next));
-  }
 }
 
 }  // namespace meshmq::node

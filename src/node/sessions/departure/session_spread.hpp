@@ -4,7 +4,6 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -13,6 +12,7 @@
 #include "cluster/cluster.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/ports.hpp"
+#include "node/sessions/departure/session_offers.hpp"
 #include "node/sessions/moves/session_moves.hpp"
 
 namespace meshmq::node {
@@ -47,8 +47,8 @@ class SessionSpread {
   void rebalance(const SessionCounts& others);
   /// Makes no further offers.
   void cancel();
-  bool busy() const { return !planned_.empty() || !offered_.empty(); }
-  std::size_t moved() const { return moved_; }
+  bool busy() const { return offers_.busy(); }
+  std::size_t moved() const { return offers_.moved(); }
 
   void handle(MovableSessions& m);
   /// `rebalancing`: a spread after a failover must wait.
@@ -59,15 +59,12 @@ class SessionSpread {
     std::string client_id;
     std::size_t bytes = 0;
     RowStamp stamp;  ///< changes when the client connects
-    std::string node{};
-    TimePoint offered_at{};
   };
 
   void list();
   void plan_after_failover();
   void plan(const SessionCounts& others, std::size_t tolerance);
   void plan_lanes(const SessionCounts& others);
-  void offer_more(Now now);
 
   const Config& config_;
   ControlPorts& ports_;
@@ -81,11 +78,7 @@ class SessionSpread {
   std::optional<std::size_t> count_;
   std::vector<Candidate> clients_;
   std::vector<Candidate> lanes_;
-  std::deque<Candidate> planned_;
-  std::vector<Candidate> offered_;
-  double credit_ = 0;  ///< offers that cluster.handover_rate allows
-  TimePoint ticked_at_{};
-  std::size_t moved_ = 0;
+  SessionOffers offers_{config_, cluster_, moves_};
 };
 
 }  // namespace meshmq::node
