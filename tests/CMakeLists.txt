@@ -207,6 +207,7 @@ meshmq_e2e_test(queues/queue_reports)
 meshmq_e2e_test(queues/queues threads)
 
 meshmq_e2e_test(rules/exhook)
+meshmq_e2e_test(rules/exhook_delayed)
 meshmq_e2e_test(rules/exhook_faults threads)
 meshmq_e2e_test(rules/exhook_meanings)
 meshmq_e2e_test(rules/exhook_proxies)

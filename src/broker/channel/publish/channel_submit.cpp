@@ -80,6 +80,11 @@ void Publishing::record_until_settled(InboundQos2Record record, PublishToken tok
   unsettled_[token] = std::move(record);
 }
 
+bool Publishing::is_beyond_refusal(PublishToken token) const {
+  const auto found = submitted_.find(token);
+  return unsettled_.contains(token) || (found != submitted_.end() && found->second.origin == Origin::delayed);
+}
+
 void Publishing::complete(PublishToken token, PublishRefusal why) {
   const auto found = submitted_.extract(token);
   if (!found) return;

@@ -78,9 +78,9 @@ class Publishing {
   OlderNodes& older_nodes() { return older_nodes_; }
   /// The journal has wills or QoS 2 messages that a restart would route a second time.
   bool has_unsettled_records() const { return !unsettled_.empty(); }
-  /// The token is that of a stored QoS 2 message that has been routed. A publisher that missed its refusal
-  /// would send it again, or take it for accepted.
-  bool is_beyond_refusal(PublishToken token) const { return unsettled_.contains(token); }
+  /// The token is that of a delayed message or a stored QoS 2 message that has been routed. After a refusal it
+  /// would be published again, or taken for accepted.
+  bool is_beyond_refusal(PublishToken token) const;
   /// Resumes reading, unless too many of the client's acknowledgements are pending.
   void resume_reading(Channel& channel);
   /// The congestion that route() reported for this RouteResult::bottleneck has cleared.
