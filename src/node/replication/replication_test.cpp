@@ -123,6 +123,26 @@ class ReplicationTest : public ::testing::Test {
   ReplicationContext context{parts.config, outside, parts.cluster, parts.journal, Logger(), Random(1)};
 };
 
+// ---------------------------------------------------------------- JournalStore
+
+TEST_F(ReplicationTest, BeyondTheLimitOfStoredIdsTheOldestAreErasedAndCounted) {
+  const std::size_t half = parts.config.broker.dedup.stored_ids / 2;
+  const auto key = [](broker::RowNumber number) { return broker::row_key(broker::RowKind::dedup, number); };
+  for (broker::RowNumber number = 1; number <= 3; ++number) {
+    EXPECT_EQ(parts.journal.dedup_overflow(), 0U);
+    JournalChanges changes{WorkerIndex(0), std::make_shared<broker::JournalBatch>()};
+    changes.batch->number = changes.batch->dedup_row = number;
+    changes.batch->dedup_count = half;
+    changes.batch->rows.push_back({key(number), "ids"});
+    parts.journal.handle(changes, now);
+    parts.journal.tick(now);
+    write();
+  }
+  EXPECT_EQ(parts.journal.dedup_overflow(), half);
+  EXPECT_FALSE(outside.disk.rows.contains({StoreArea::journal, key(1)}));
+  EXPECT_TRUE(outside.disk.rows.contains({StoreArea::journal, key(2)}));
+}
+
 // ---------------------------------------------------------------- ReplicaReports
 
 TEST_F(ReplicationTest, TheBestReplicaIsTheFarthestAndThenTheFirstByName) {
