@@ -55,7 +55,9 @@ void add_journal(Seeds& seeds, broker::Session& session) {
   outgoing.message->encode(encoded);
   add(RowKind::dedup, 5, "\1\1\0\0\0\0\0\0\0\7"s);
   add(RowKind::qos2_record, 6, broker::qos2_record_value({6, outgoing.message}));
-  add(RowKind::handoff, 7, broker::handoff_value("b", encoded));
+  std::string handoff = broker::new_row_value();
+  ByteWriter(handoff).bytes16("b");
+  add(RowKind::handoff, 7, handoff + encoded);
   add(RowKind::hint, 8, broker::hint_value({8, "b", outgoing.message}));
   for (const std::string& how : {"\0\0\0"s, "\0\0"s + counted("1"), "\1\x7F\0"s, "\2\x80\0"s})
     seeds.add("journal", how + rows);

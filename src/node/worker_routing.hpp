@@ -143,13 +143,14 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   const WorkerContext worker_;
   const cluster::RouteReader& routes_;
   ForwardLinks links_;
+  Outboxes outboxes_{[this]() -> broker::SessionJournal& { return worker_.broker.journal(); }};
   HintReplay hint_replay_;
-  HintedHandoff handoff_{worker_, links_, hint_replay_};
+  HintedHandoff handoff_{worker_, links_, outboxes_, hint_replay_};
   PublishWaits waits_{worker_, handoff_, now_};
   WorkerAcks worker_acks_{worker_, [this](WorkerAcks::Sender sender) { committed(sender); }};
   SharedRouting shared_;
   WorkerQueues queues_{worker_, routes_, [this](Slot slot, const Envelope& signals) { tell(slot, signals); }};
-  HintHandover handover_{worker_, links_, handoff_, hint_replay_, shared_.hints()};
+  HintHandover handover_{worker_, links_, handoff_, shared_.hints()};
   Now now_;
   cluster::RouteMatch match_;      ///< scratch
   std::string_view matched_;       ///< within a frame: the topic of match_

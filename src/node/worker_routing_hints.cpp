@@ -17,12 +17,13 @@ constexpr Duration promotion_request_interval = std::chrono::seconds(1);
 // ---------------------------------------------------------------- storing
 
 bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& result) {
-  bool saved = handoff_.has_unmet() && handoff_.keep_for_unmet(message, match_, now_);
+  bool saved = false;
   match_.away.for_each([&](Slot slot) {
     if (!handoff_.keep(slot, message, now_)) return;
     result.matched = true;
     if (handoff_.save(slot)) saved = true;
   });
+  if (handoff_.has_unmet() && handoff_.keep_for_unmet(message, match_, now_)) saved = true;
   for (const std::string& group : match_.away_groups) {
     // Routes are disabled before this worker learns whether durable sessions are missing.
     const bool is_full = shared_.hints().bytes() >= worker_.config.forward_keep_bytes;
@@ -111,26 +112,29 @@ void WorkerRouting::handle(const PeerGone& m, Now) {
 
 // ---------------------------------------------------------------- replaying
 
-void WorkerRouting::handle(JournalOpened& m, Now now) {
+void WorkerRouting::handle(JournalOpened& m, Now) {
   shared_.hints().open(worker_.broker.journal());
   hint_replay_.assume_durable();
-  handoff_.restore(std::move(m.handoff), now);
   for (broker::JournalHint& hint : m.late)
     GroupHints::owns(hint) ? restored_group_hints_.push_back(std::move(hint))
-                           : hint_replay_.add(std::move(hint));
+                           : handoff_.restore(std::move(hint));
+  handoff_.convert(std::move(m.handoff));
   if (m.restoring) too_early_.emplace();
 }
 
 void WorkerRouting::handle(HintsInherited& m, Now now) {
   for (broker::JournalHint& hint : m.envelopes)
-    GroupHints::owns(hint) ? shared_.hints().restore(hint, now) : hint_replay_.add(std::move(hint));
+    GroupHints::owns(hint) ? shared_.hints().restore(hint, now) : handoff_.restore(std::move(hint));
   shared_.placement_changed(hint_replay_.sessions_are_missing());
 }
 
 void WorkerRouting::inherit_hints(const mqtt::Message& handover) {
   HintsInherited inherited{decode_handover(handover)};
   // In a rolling restart, hints come back to nodes that still have them.
-  std::erase_if(inherited.envelopes, [this](const auto& hint) { return hint_replay_.contains(hint); });
+  std::erase_if(inherited.envelopes, [this](const auto& hint) {
+    const Outbox* box = outboxes_.find(hint.node);
+    return box != nullptr && box->is_to_replay(*hint.message);
+  });
   handle(inherited, now_);
   worker_.broker.journal().wait_for_original_commit();
 }

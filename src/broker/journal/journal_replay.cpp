@@ -325,17 +325,15 @@ bool JournalReplay::load_qos2_record(RowNumber row, ByteReader& r) {
 }
 
 bool JournalReplay::load_hint(RowKind kind, RowNumber row, ByteReader& r) {
-  const std::string_view node = r.bytes16();
-  const bool for_residents = kind == RowKind::hint && r.u8() != 0;
-  const auto message = mqtt::Message::decode(r.rest(), clock_ahead_);
-  if (!message) return false;
-  if (kind == RowKind::hint) {
-    result_.late.push_back({row, std::string(node), *message, for_residents});
-  } else if (qos2_record_ids_.contains((*message)->id())) {
-    // The inbound QoS 2 record is routed again, to that node too.
-    result_.garbage.push_back(row_key(RowKind::handoff, row));
+  std::optional<JournalHint> hint = read_hint(kind, r, clock_ahead_);
+  if (!hint) return false;
+  hint->row = row;
+  // The inbound QoS 2 record is routed again, to that node too.
+  if (qos2_record_ids_.contains(hint->message->id())) hint->unconfirmed = false;
+  if (hint->unconfirmed || hint->needs_replay) {
+    (kind == RowKind::hint ? result_.late : result_.handoff).push_back(*std::move(hint));
   } else {
-    result_.handoff.push_back({row, std::string(node), *message});
+    result_.garbage.push_back(row_key(kind, row));
   }
   return true;
 }

@@ -200,24 +200,48 @@ StoredMessage stored_message(std::string_view value, RowNumber session, RowNumbe
   return stored;
 }
 
-std::string hint_value(const JournalHint& envelope) {
-  std::string value = handoff_value(envelope.node, {});
-  ByteWriter(value).u8(envelope.for_residents ? 1 : 0);
-  envelope.message->encode(value);
+namespace {
+
+/// Version 0.3 takes any of these flags for the first, and so replays what the link would have sent.
+constexpr int hint_for_residents = 1;
+constexpr int hint_unconfirmed = 2;
+constexpr int hint_without_replay = 4;
+
+}  // namespace
+
+std::string hint_value(const JournalHint& hint) {
+  std::string value = new_row_value();
+  ByteWriter(value).bytes16(hint.node);
+  ByteWriter(value).u8(static_cast<std::uint8_t>((hint.for_residents ? hint_for_residents : 0) |
+                                                 (hint.unconfirmed ? hint_unconfirmed : 0) |
+                                                 (hint.needs_replay ? 0 : hint_without_replay)));
+  hint.message->encode(value);
   return value;
+}
+
+std::optional<JournalHint> read_hint(RowKind kind, ByteReader& r, WallMillis clock_ahead) {
+  const std::string_view node = r.bytes16();
+  const int flags = kind == RowKind::hint ? r.u8() : hint_unconfirmed | hint_without_replay;
+  const auto message = mqtt::Message::decode(r.rest(), clock_ahead);
+  if (!message) return std::nullopt;
+  return JournalHint{.node = std::string(node),
+                     .message = *message,
+                     .for_residents = (flags & hint_for_residents) != 0,
+                     .unconfirmed = (flags & hint_unconfirmed) != 0,
+                     .needs_replay = (flags & hint_without_replay) == 0};
+}
+
+std::optional<JournalHint> inherit(JournalHint hint, bool has_residents) {
+  if (hint.unconfirmed && has_residents) hint.for_residents = hint.needs_replay = true;
+  hint.unconfirmed = false;
+  if (!hint.needs_replay) return std::nullopt;
+  return hint;
 }
 
 std::string qos2_record_value(const InboundQos2Record& qos2_record) {
   std::string value = new_row_value();
   ByteWriter(value).u64(static_cast<std::uint64_t>(qos2_record.due.value_or(0)));
   qos2_record.message->encode(value);
-  return value;
-}
-
-std::string handoff_value(std::string_view node, std::string_view encoded_message) {
-  std::string value = new_row_value();
-  ByteWriter(value).bytes16(node);
-  value += encoded_message;
   return value;
 }
 

@@ -23,7 +23,7 @@ enum class RowKind : std::uint8_t {
   dedup = 4,
   message = 5,
   qos2_record = 6,
-  handoff = 7,
+  handoff = 7,  ///< written before version 0.4, and converted to a hint on loading
   hint = 8,
   // The kinds from here on are local to this disk, and are not replicated.
   position = 9,
@@ -154,8 +154,14 @@ struct JournalHint {
   std::string node;
   mqtt::MessagePtr message;
   bool for_residents = false;  ///< it is also for the sessions that are still at that node
+  bool unconfirmed = false;    ///< it waits on the link to that node
+  bool needs_replay = true;    ///< sessions that have left that node may lack it
 };
-std::string handoff_value(std::string_view node, std::string_view encoded_message);
-std::string hint_value(const JournalHint& envelope);
+std::string hint_value(const JournalHint& hint);
+/// Reads a `hint` or `handoff` row, after its version.
+std::optional<JournalHint> read_hint(RowKind kind, ByteReader& r, WallMillis clock_ahead);
+/// The hint for another node to keep, if it is still needed. That node lacks the link, so its replay must
+/// also reach the sessions that have stayed, if there can be any.
+std::optional<JournalHint> inherit(JournalHint hint, bool has_residents);
 
 }  // namespace meshmq::broker

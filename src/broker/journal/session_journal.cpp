@@ -151,6 +151,11 @@ RowNumber SessionJournal::write(RowKind kind, std::string value) {
   return row;
 }
 
+void SessionJournal::rewrite(RowKind kind, RowNumber row, std::string value) {
+  next_.rows.push_back({row_key(kind, row), std::move(value)});
+  urgent_ = true;
+}
+
 // ---------------------------------------------------------------- messages
 
 RowNumber SessionJournal::add_receiver(JournalState& state, const Outgoing& outgoing, Placement placement) {

@@ -185,6 +185,7 @@ class SessionJournal {
 
   // --- rows that belong to no session
   RowNumber write(RowKind kind, std::string value);
+  void rewrite(RowKind kind, RowNumber row, std::string value);
   void erase(RowKind kind, RowNumber row) { next_.rows.push_back({row_key(kind, row)}); }
 
   // --- waiting

@@ -198,6 +198,8 @@ struct SessionPlacement {
   /// As `complete`, but nodes may have stopped gracefully: no session runs on two nodes.
   bool unambiguous = false;
   bool holds_commits = false;  ///< see ReplicationStreams::holds_commits()
+  std::vector<cluster::Slot> promoting_peers{};
+  bool promoting_here = false;
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };

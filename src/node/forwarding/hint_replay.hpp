@@ -2,18 +2,17 @@
 // Replay of the hints for a node to the sessions that have left that node.
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <string>
-#include <unordered_set>
 #include <vector>
 
 #include "node/contract/worker_context.hpp"
 #include "node/forwarding/forward_links.hpp"
 #include "node/forwarding/handover_wire.hpp"
 #include "node/forwarding/hint_batch.hpp"
+#include "node/forwarding/outbox.hpp"
 #include "node/forwarding/unflushed_peers.hpp"
 
 namespace meshmq::node {
@@ -24,12 +23,14 @@ namespace meshmq::node {
 class HintReplay {
  public:
   /// `deliver_here` gives an envelope to this node's workers; true: committed_here() follows.
-  HintReplay(const WorkerContext& worker, std::uint64_t incarnation, ForwardLinks& links,
+  HintReplay(const WorkerContext& worker, std::uint64_t incarnation, ForwardLinks& links, Outboxes& outboxes,
              std::function<bool(const Envelope&)> deliver_here)
-      : worker_(worker), incarnation_(incarnation), links_(links), deliver_here_(std::move(deliver_here)) {}
+      : worker_(worker),
+        incarnation_(incarnation),
+        links_(links),
+        outboxes_(outboxes),
+        deliver_here_(std::move(deliver_here)) {}
 
-  /// Writes the hint to the journal if it has no row yet.
-  void add(broker::JournalHint hint);
   void set_placement(std::shared_ptr<const SessionPlacement> placement);
   /// Until the first placement is known, hints from the disk must be treated as guaranteed.
   void assume_durable();
@@ -40,14 +41,13 @@ class HintReplay {
   /// Hints may be the only way for messages to reach the durable sessions of this node.
   bool is_guaranteed(const std::string& node) const;
   HintRetention retention() const { return {placement_->any_durable, placement_->promoted}; }
-  std::size_t bytes(const std::string& node) const;
-  bool contains(const broker::JournalHint& hint) const;
-  void copy_to(std::vector<broker::JournalHint>& hints) const;
   bool complete() const { return placement_->complete; }
   bool unambiguous() const { return complete() || placement_->unambiguous; }
   const std::vector<Slot>& replay_targets() const { return placement_->replay_targets; }
   const std::vector<std::string>& stale_routes() const { return placement_->stale_routes; }
   const std::vector<std::string>& partitioned() const { return placement_->partitioned; }
+  /// Whether a new message for that node needs a replay.
+  bool is_wanted(const std::string& node) const;
   /// True: the message was written, and its acknowledgement must wait for the commit.
   bool keep(const std::string& node, const mqtt::MessagePtr& message);
   UnflushedPeers& unflushed() { return unflushed_; }
@@ -69,15 +69,10 @@ class HintReplay {
   void take(const mqtt::Message& wrapped, Now now);
 
  private:
-  /// The hints for one node. They are numbered, so that a session can skip a replay of any length: see
-  /// broker::OutboxRanges. The numbers last as long as this process.
-  struct Outbox {
-    std::uint64_t first_number = 1;
-    std::deque<broker::JournalHint> hints;
-    std::unordered_set<std::uint64_t> ids;
-    std::size_t bytes = 0;
-    std::size_t offered = 0;  ///< how many were offered since the placement changed
-    bool inherited = false;   ///< no link has these hints, so only a replay brings them to their node
+  /// The replay of one outbox since the placement changed.
+  struct Pass {
+    std::uint64_t next = 0;   ///< all nodes were offered the hints before this number
+    bool wave_waits = false;  ///< the nodes that promote need those again
   };
 
   /// See broker::HintNumber.
@@ -89,22 +84,23 @@ class HintReplay {
   std::uint64_t run_of(const ReceivedHints& received);
   void update_located();
   bool is_being_collected(const std::string& node, const Outbox& box) const;
-  void erase_first(Outbox& box);
-  void park(broker::JournalHint hint);
-  void offer(Outbox& box, Now now);
+  void continue_pass(const std::string& node, Outbox& box, Pass& pass, Now now);
+  /// Packs hints from `next` on, and advances it.
+  Envelope next_batch(const std::string& node, Outbox& box, std::uint64_t& next, std::uint64_t end,
+                      Now now) const;
+  void offer(const Envelope& batch, const std::vector<Slot>& peers, bool here, Now now);
   bool all_have_committed() const;
 
   const WorkerContext worker_;
   const std::uint64_t incarnation_;
   ForwardLinks& links_;
+  Outboxes& outboxes_;
   std::function<bool(const Envelope&)> deliver_here_;
   std::shared_ptr<const SessionPlacement> placement_ =
       std::make_shared<const SessionPlacement>(SessionPlacement{.complete = false});
   /// Nodes that have failed over, and whose sessions' new routes are known here.
   std::vector<std::string> located_;
-  std::map<std::string, Outbox> boxes_;
-  /// For the sessions that are still on an autocleaned node, until it returns or is removed.
-  std::map<std::string, std::vector<broker::JournalHint>> parked_;
+  std::map<std::string, Pass> passes_;         ///< by node
   std::map<Slot, std::uint64_t> last_offers_;  ///< sequence numbers on the links
   std::size_t uncommitted_here_ = 0;
   std::map<std::uint64_t, Run> runs_;  ///< by the outbox that sends

@@ -24,40 +24,45 @@ bool HintedHandoff::enabled() const {
          (worker_.config.broker.in_any_zone(is_durable) || worker_.broker.lanes().in_use());
 }
 
-broker::RowNumber HintedHandoff::write(const std::string& node, const mqtt::Message& message) {
-  std::string encoded;
-  message.encode(encoded);
-  return worker_.broker.journal().write(broker::RowKind::handoff, broker::handoff_value(node, encoded));
+void HintedHandoff::store(const std::string& node, const mqtt::MessagePtr& message,
+                          std::uint64_t link_number) {
+  outboxes_.of(node).add(
+      {.node = node, .message = message, .unconfirmed = true, .needs_replay = hint_replay_.is_wanted(node)},
+      link_number);
 }
 
-void HintedHandoff::erase(broker::RowNumber row) {
-  worker_.broker.journal().erase(broker::RowKind::handoff, row);
+void HintedHandoff::restore(broker::JournalHint hint) {
+  if (hint.unconfirmed) peers_.try_emplace(hint.node);
+  Outbox& box = outboxes_.of(hint.node);
+  box.add(std::move(hint));
 }
 
-void HintedHandoff::restore(std::vector<broker::JournalHint> envelopes, Now now) {
-  for (broker::JournalHint& envelope : envelopes) {
-    Box& box = boxes_[envelope.node];
-    box.unsent_bytes += envelope.message->footprint();
-    box.unsent.emplace_back(envelope.row, std::move(envelope.message));
+void HintedHandoff::convert(std::vector<broker::JournalHint> old_rows) {
+  for (broker::JournalHint& hint : old_rows) {
+    worker_.broker.journal().erase(broker::RowKind::handoff, std::exchange(hint.row, 0));
+    restore(std::move(hint));
   }
-  tick(now);
 }
 
-void HintedHandoff::peer_up(const PeerUp& peer, Now now) {
-  Box& box = boxes_[peer.node];
-  box.slot = peer.slot;
-  box.unsent_bytes = 0;
-  for (const auto& [row, message] : std::exchange(box.unsent, {})) {
-    links_.forward(peer.slot, {message}, 0, now);
-    box.saved_until = links_.sender(peer.slot).last_number();
-    box.saved.emplace_back(box.saved_until, row);
-  }
+bool HintedHandoff::has_link(const std::string& node) const {
+  const auto found = peers_.find(node);
+  return found != peers_.end() && found->second.slot.has_value();
+}
+
+void HintedHandoff::peer_up(const PeerUp& up, Now now) {
+  Peer& peer = peers_[up.node];
+  if (std::exchange(peer.slot, up.slot).has_value()) return;
+  outboxes_.of(up.node).send_unconfirmed([&](const mqtt::MessagePtr& message) {
+    links_.forward(up.slot, {message}, 0, now);
+    peer.saved_until = links_.sender(up.slot).last_number();
+    return peer.saved_until;
+  });
 }
 
 void HintedHandoff::peer_gone(Slot slot) {
-  std::erase_if(boxes_, [&](const auto& item) {
+  std::erase_if(peers_, [&](const auto& item) {
     if (item.second.slot != slot) return false;
-    for (const auto& [number, row] : item.second.saved) erase(row);
+    outboxes_.of(item.first).confirm_before(UINT64_MAX);
     for (const auto& [number, row] : item.second.group_rows)
       worker_.broker.journal().erase(broker::RowKind::hint, row);
     return true;
@@ -65,22 +70,20 @@ void HintedHandoff::peer_gone(Slot slot) {
 }
 
 bool HintedHandoff::keep(Slot slot, const mqtt::MessagePtr& message, Now now) {
-  const auto box = std::ranges::find_if(boxes_, [&](const auto& item) { return item.second.slot == slot; });
-  return links_.keep(slot, {message}, now, box != boxes_.end() && hint_replay_.is_guaranteed(box->first));
+  const auto peer = std::ranges::find_if(peers_, [&](const auto& item) { return item.second.slot == slot; });
+  return links_.keep(slot, {message}, now, peer != peers_.end() && hint_replay_.is_guaranteed(peer->first));
 }
 
 std::size_t HintedHandoff::guaranteed_bytes(const std::string& node) const {
   if (!hint_replay_.is_guaranteed(node)) return 0;
-  const auto it = boxes_.find(node);
-  if (it == boxes_.end()) return hint_replay_.bytes(node);
-  const Box& box = it->second;
-  return std::max(hint_replay_.bytes(node),
-                  box.slot ? links_.sender(*box.slot).queued_bytes() : box.unsent_bytes);
+  // The link also holds messages for groups, and those that are not stored yet.
+  return std::max(outboxes_.bytes(node),
+                  has_link(node) ? links_.sender(*peers_.at(node).slot).queued_bytes() : 0);
 }
 
 std::size_t HintedHandoff::guaranteed_bytes_max() const {
   std::size_t bytes = 0;
-  for (const auto& [node, box] : boxes_) bytes = std::max(bytes, guaranteed_bytes(node));
+  for (const auto& [node, peer] : peers_) bytes = std::max(bytes, guaranteed_bytes(node));
   for (const std::string& node : hint_replay_.stale_routes()) bytes = std::max(bytes, guaranteed_bytes(node));
   return bytes;
 }
@@ -88,7 +91,7 @@ std::size_t HintedHandoff::guaranteed_bytes_max() const {
 std::vector<std::string> HintedHandoff::full_nodes() const {
   std::vector<std::string> nodes;
   if (!hint_replay_.sessions_are_missing()) return nodes;
-  for (const auto& [node, box] : boxes_) {
+  for (const auto& [node, peer] : peers_) {
     if (!links_.reaches(node) && guaranteed_bytes(node) >= worker_.config.forward_keep_bytes)
       nodes.push_back(node);
   }
@@ -103,70 +106,68 @@ bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
     return item.second.slot && match.away.contains(*item.second.slot) && is_full(item.first);
   };
   const auto is_full_of_unrouted = [&](const std::string& node) {
-    const auto box = boxes_.find(node);
-    return is_full(node) && box != boxes_.end() &&
-           box->second.unrouted_bytes >= worker_.config.forward_keep_bytes;
+    const auto peer = peers_.find(node);
+    return is_full(node) && peer != peers_.end() &&
+           peer->second.unrouted_bytes >= worker_.config.forward_keep_bytes;
   };
   return std::ranges::any_of(unmet_, is_full) ||
          std::ranges::any_of(hint_replay_.stale_routes(), is_full_of_unrouted) ||
-         std::ranges::any_of(boxes_, is_full_destination);
+         std::ranges::any_of(peers_, is_full_destination);
 }
 
 /// While this process runs, the link hands the picks back if their node fails. The rows cover a crash.
-void HintedHandoff::save_picks(Box& box, std::uint64_t number, const Envelope& envelope) {
+void HintedHandoff::save_picks(Peer& peer, std::uint64_t number, const Envelope& envelope) {
   if (!hint_replay_.any_durable()) return;
   for (const broker::SharedPick& pick : envelope.picks->picks()) {
     std::string value = broker::hint_value({0, std::string(pick.group), envelope.message});
-    box.group_rows.emplace(number, worker_.broker.journal().write(broker::RowKind::hint, std::move(value)));
+    peer.group_rows.emplace(number, worker_.broker.journal().write(broker::RowKind::hint, std::move(value)));
   }
 }
 
 void HintedHandoff::erase_group_rows(Slot slot, std::uint64_t number) {
-  for (auto& [node, box] : boxes_) {
-    if (box.slot != slot) continue;
-    while (const auto row = box.group_rows.extract(number))
+  for (auto& [node, peer] : peers_) {
+    if (peer.slot != slot) continue;
+    while (const auto row = peer.group_rows.extract(number))
       worker_.broker.journal().erase(broker::RowKind::hint, row.mapped());
   }
 }
 
-bool HintedHandoff::save(const std::string& node, Box& box) {
+bool HintedHandoff::save(const std::string& node, Peer& peer) {
   if (!enabled()) return false;
-  const cluster::ForwardSender& sender = links_.sender(*box.slot);
-  sender.for_each_unacknowledged(box.saved_until, [&](std::uint64_t number, const auto& kept) {
+  const cluster::ForwardSender& sender = links_.sender(*peer.slot);
+  sender.for_each_unacknowledged(peer.saved_until, [&](std::uint64_t number, const auto& kept) {
     const Envelope envelope{kept.message, decode_picks(kept.picks)};
     if (!envelope.message || is_hint_token(kept.token) || carries_hints(*envelope.message)) return;
-    if (envelope.picks) save_picks(box, number, envelope);
-    if (!envelope.ordinary()) return;
-    hint_replay_.keep(node, envelope.message);
-    box.saved.emplace_back(number, write(node, *envelope.message));
+    if (envelope.picks) save_picks(peer, number, envelope);
+    if (envelope.ordinary()) store(node, envelope.message, number);
   });
-  box.saved_until = sender.last_number();
-  return !box.saved.empty() || !box.group_rows.empty();
+  peer.saved_until = sender.last_number();
+  return outboxes_.of(node).oldest_unconfirmed() != nullptr || !peer.group_rows.empty();
 }
 
 bool HintedHandoff::save(Slot slot) {
-  for (auto& [node, box] : boxes_) {
-    if (box.slot == slot) return save(node, box);
+  for (auto& [node, peer] : peers_) {
+    if (peer.slot == slot) return save(node, peer);
   }
   return false;
 }
 
 bool HintedHandoff::save_overdue(Now now) {
   bool saved = false;
-  for (auto& [node, box] : boxes_) {
-    const auto oldest = box.slot ? links_.sender(*box.slot).oldest_unacknowledged() : std::nullopt;
-    if (oldest && *oldest + worker_.config.forward_ack_wait <= now.mono && save(node, box)) saved = true;
+  for (auto& [node, peer] : peers_) {
+    const auto oldest = peer.slot ? links_.sender(*peer.slot).oldest_unacknowledged() : std::nullopt;
+    if (oldest && *oldest + worker_.config.forward_ack_wait <= now.mono && save(node, peer)) saved = true;
   }
   return saved;
 }
 
 void HintedHandoff::save_for_stale_routes(const std::vector<std::string>& stale_before) {
-  for (auto& [node, box] : boxes_) {
+  for (auto& [node, peer] : peers_) {
     const bool is_news = std::ranges::count(hint_replay_.stale_routes(), node) != 0 &&
                          std::ranges::count(stale_before, node) == 0;
-    if (!is_news || !box.slot) continue;
+    if (!is_news || !peer.slot) continue;
     // Under pause_minority a silent link ends in a failover, which replays the hints in the order of saving.
-    if (!links_.sender(*box.slot).ready() || worker_.config.pauses_minority()) save(node, box);
+    if (!links_.sender(*peer.slot).ready() || worker_.config.pauses_minority()) save(node, peer);
   }
 }
 
@@ -174,30 +175,29 @@ bool HintedHandoff::keep_for_unmet(const mqtt::MessagePtr& message, const cluste
                                    Now now) {
   if (!enabled()) return false;
   bool saved = false;
-  for (const std::string& node : hint_replay_.stale_routes()) {
-    boxes_[node].unrouted_bytes += message->footprint();
-    if (hint_replay_.keep(node, message)) saved = true;
-  }
   for (const std::string& node : unmet_) {
     if (keep_unrouted(node, message, match, now)) saved = true;
   }
   for (const std::string& node : hint_replay_.partitioned()) {
     if (std::ranges::count(unmet_, node) == 0 && keep_unrouted(node, message, match, now)) saved = true;
   }
+  for (const std::string& node : hint_replay_.stale_routes()) {
+    peers_[node].unrouted_bytes += message->footprint();
+    if (hint_replay_.keep(node, message)) saved = true;
+  }
   return saved;
 }
 
 bool HintedHandoff::keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,
                                   const cluster::RouteMatch& match, Now now) {
-  const bool late = hint_replay_.keep(node, message);
-  Box& box = boxes_[node];
-  if (!box.slot) return keep_unsent(node, box, message) || late;
-  const bool routed = match.slots.contains(*box.slot) || match.away.contains(*box.slot);
-  return (!routed && keep(*box.slot, message, now) && save(node, box)) || late;
+  Peer& peer = peers_[node];
+  if (!peer.slot) return keep_unsent(node, message);
+  const bool routed = match.slots.contains(*peer.slot) || match.away.contains(*peer.slot);
+  return (!routed && keep(*peer.slot, message, now) && save(node, peer)) || hint_replay_.keep(node, message);
 }
 
-bool HintedHandoff::keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message) {
-  if (box.unsent_bytes >= worker_.config.forward_keep_bytes && !hint_replay_.is_guaranteed(node)) {
+bool HintedHandoff::keep_unsent(const std::string& node, const mqtt::MessagePtr& message) {
+  if (outboxes_.bytes(node) >= worker_.config.forward_keep_bytes && !hint_replay_.is_guaranteed(node)) {
     discards_.add(broker::Discard::unmet_node);
     if (discards_.total() == 1)
       worker_.log.warning(
@@ -206,61 +206,68 @@ bool HintedHandoff::keep_unsent(const std::string& node, Box& box, const mqtt::M
           node);
     return false;
   }
-  box.unsent.emplace_back(write(node, *message), message);
-  box.unsent_bytes += message->footprint();
+  store(node, message, 0);
   return true;
 }
 
-void HintedHandoff::copy_to(std::vector<broker::JournalHint>& hints) const {
-  for (const auto& item : boxes_) {
-    const std::string& node = item.first;
-    const Box& box = item.second;
-    if (!hint_replay_.is_guaranteed(node)) continue;
-    for (const auto& [row, message] : box.unsent) hints.push_back({0, node, message, true});
-    if (!box.slot) continue;
-    links_.sender(*box.slot).for_each_unacknowledged(0, [&](std::uint64_t number, const auto& kept) {
-      if (number > box.saved_until || !kept.message || carries_hints(*kept.message)) return;
-      const Envelope envelope{kept.message, decode_picks(kept.picks)};
-      if (envelope.ordinary()) hints.push_back({0, node, kept.message, true});
-      if (!envelope.picks || is_hint_token(kept.token)) return;
-      for (const broker::SharedPick& pick : envelope.picks->picks())
+std::vector<broker::JournalHint> HintedHandoff::copies() {
+  std::vector<broker::JournalHint> hints;
+  for (auto& [node, peer] : peers_) {
+    if (!peer.slot || !hint_replay_.is_guaranteed(node)) continue;
+    release_confirmed(node, peer);
+    const std::uint64_t saved_until = peer.saved_until;
+    links_.sender(*peer.slot).for_each_unacknowledged(0, [&](std::uint64_t number, const auto& kept) {
+      if (number > saved_until || !kept.message || is_hint_token(kept.token)) return;
+      const auto picks = decode_picks(kept.picks);
+      if (!picks) return;
+      for (const broker::SharedPick& pick : picks->picks())
         hints.push_back({0, std::string(pick.group), kept.message});
     });
+  }
+  for (const auto& [node, box] : outboxes_.all()) box.copy_to(hints, hint_replay_.is_guaranteed(node));
+  return hints;
+}
+
+void HintedHandoff::release_confirmed(const std::string& node, Peer& peer) {
+  const std::uint64_t first = links_.sender(*peer.slot).first_unacknowledged();
+  outboxes_.of(node).confirm_before(first);
+  while (!peer.group_rows.empty() && peer.group_rows.begin()->first < first)
+    erase_group_rows(*peer.slot, peer.group_rows.begin()->first);
+}
+
+void HintedHandoff::expire_unsent(const std::string& node, Now now) {
+  const WallMillis oldest =
+      hint_replay_.is_guaranteed(node) ? 0 : now.wall - worker_.config.forward_keep.count();
+  const bool is_member = std::ranges::count(unmet_, node) != 0;
+  Outbox& box = outboxes_.of(node);
+  while (const mqtt::Message* message = box.oldest_unconfirmed()) {
+    if (is_member && message->created_at() >= oldest) return;
+    box.confirm_oldest();
+    discards_.add(broker::Discard::unmet_node);
   }
 }
 
 void HintedHandoff::tick(Now now) {
-  for (auto& [node, box] : boxes_) {
-    if (box.unrouted_bytes != 0)
-      box.unrouted_bytes =
-          std::min(box.unrouted_bytes, std::max(hint_replay_.bytes(node), guaranteed_bytes(node)));
-    const WallMillis oldest =
-        hint_replay_.is_guaranteed(node) ? 0 : now.wall - worker_.config.forward_keep.count();
-    const bool is_member = box.slot || std::ranges::count(unmet_, node) != 0;
-    for (; !box.unsent.empty() && (!is_member || box.unsent.front().second->created_at() < oldest);
-         box.unsent.pop_front()) {
-      erase(box.unsent.front().first);
-      box.unsent_bytes -= box.unsent.front().second->footprint();
-      discards_.add(broker::Discard::unmet_node);
-    }
-    while (!box.saved.empty() && box.saved.front().first < links_.sender(*box.slot).first_unacknowledged()) {
-      erase(box.saved.front().second);
-      box.saved.pop_front();
-    }
-    while (!box.group_rows.empty() &&
-           box.group_rows.begin()->first < links_.sender(*box.slot).first_unacknowledged())
-      erase_group_rows(*box.slot, box.group_rows.begin()->first);
+  for (auto& [node, peer] : peers_) {
+    if (peer.unrouted_bytes != 0)
+      peer.unrouted_bytes =
+          std::min(peer.unrouted_bytes, std::max(outboxes_.bytes(node), guaranteed_bytes(node)));
+    peer.slot ? release_confirmed(node, peer) : expire_unsent(node, now);
   }
-  hint_replay_.advance(
-      [this](const std::string& node) { return !boxes_.contains(node) || boxes_[node].saved.empty(); }, now);
+  const auto has_all = [this](const std::string& node) {
+    return !has_link(node) || outboxes_.of(node).oldest_unconfirmed() == nullptr;
+  };
+  hint_replay_.advance(has_all, now);
+  outboxes_.update_rows();
 }
 
 std::string_view HintedHandoff::check() const {
-  for (const auto& [node, box] : boxes_) {
-    if (box.slot && !box.unsent.empty()) return "a stored message was not given to its link";
-    if (!box.slot && !box.saved.empty()) return "a stored message waits for a link that does not exist";
-    if (box.slot && box.saved_until > links_.sender(*box.slot).last_number())
+  for (const auto& [node, peer] : peers_) {
+    if (peer.slot && peer.saved_until > links_.sender(*peer.slot).last_number())
       return "messages count as stored before they are sent";
+  }
+  for (const auto& [node, box] : outboxes_.all()) {
+    if (const std::string_view violated = box.check(has_link(node)); !violated.empty()) return violated;
   }
   return hint_replay_.check();
 }

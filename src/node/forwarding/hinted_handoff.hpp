@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -14,25 +13,29 @@
 #include "node/contract/worker_context.hpp"
 #include "node/forwarding/forward_links.hpp"
 #include "node/forwarding/hint_replay.hpp"
+#include "node/forwarding/outbox.hpp"
 
 namespace meshmq::node {
 
-/// A message for an unreachable node may be acknowledged once this node's journal has a hint: a row that
+/// A message for an unreachable node may be acknowledged once it is committed in that node's Outbox, which
 /// mirrors what ForwardLinks still holds. A process does not know the routes of a member that it has not met,
 /// so every message is stored for that member. Functions that return true have written something that the
 /// acknowledgement must wait for. Thread rule: one owner.
 class HintedHandoff {
  public:
-  HintedHandoff(const WorkerContext& worker, ForwardLinks& links, HintReplay& late)
-      : worker_(worker), links_(links), hint_replay_(late) {}
+  HintedHandoff(const WorkerContext& worker, ForwardLinks& links, Outboxes& outboxes, HintReplay& replay)
+      : worker_(worker), links_(links), outboxes_(outboxes), hint_replay_(replay) {}
 
   /// The node has a journal, and a zone with durable sessions or a sink.
   bool enabled() const;
-  void restore(std::vector<broker::JournalHint> envelopes, Now now);
+  /// A hint from this node's disk, or an inherited one without a row.
+  void restore(broker::JournalHint hint);
+  /// Converts the `handoff` rows of earlier versions, after the last restore().
+  void convert(std::vector<broker::JournalHint> old_rows);
   void set_unmet(std::vector<std::string> nodes) { unmet_ = std::move(nodes); }
   bool has_unmet() const { return !unmet_.empty() || !hint_replay_.stale_routes().empty(); }
   /// After ForwardLinks::peer_up().
-  void peer_up(const PeerUp& peer, Now now);
+  void peer_up(const PeerUp& up, Now now);
   void peer_gone(Slot slot);
 
   /// Queues a message for an unreachable node. False: it is dropped.
@@ -56,8 +59,8 @@ class HintedHandoff {
   /// empty.
   void save_for_stale_routes(const std::vector<std::string>& stale_before);
   bool keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now);
-  /// Appends what is stored for sessions that have not failed over, as hints for replay.
-  void copy_to(std::vector<broker::JournalHint>& hints) const;
+  /// All that another node needs to take over.
+  std::vector<broker::JournalHint> copies();
   /// Erases hints that are acknowledged or too old, and offers overdue ones for replay.
   void tick(Now now);
   /// The first invariant that is violated, as a literal; empty: none.
@@ -65,29 +68,29 @@ class HintedHandoff {
   const broker::DiscardCounts& discards() const { return discards_; }
 
  private:
-  struct Box {
-    std::optional<Slot> slot;                                           ///< once the node has been up
-    std::deque<std::pair<broker::RowNumber, mqtt::MessagePtr>> unsent;  ///< until it has a slot
-    std::size_t unsent_bytes = 0;
-    std::deque<std::pair<std::uint64_t, broker::RowNumber>> saved;  ///< by sequence number
-    std::multimap<std::uint64_t, broker::RowNumber> group_rows;     ///< of picks, by the same numbers
+  struct Peer {
+    std::optional<Slot> slot;                                    ///< once the node has been up
+    std::multimap<std::uint64_t, broker::RowNumber> group_rows;  ///< of picks, by their numbers on the link
     std::uint64_t saved_until = 0;
     std::size_t unrouted_bytes = 0;  ///< stored while its routes were stale
   };
 
   std::size_t guaranteed_bytes(const std::string& node) const;
-  bool save(const std::string& node, Box& box);
-  void save_picks(Box& box, std::uint64_t number, const Envelope& envelope);
+  bool save(const std::string& node, Peer& peer);
+  void save_picks(Peer& peer, std::uint64_t number, const Envelope& envelope);
   bool keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,
                      const cluster::RouteMatch& match, Now now);
-  bool keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message);
-  broker::RowNumber write(const std::string& node, const mqtt::Message& message);
-  void erase(broker::RowNumber row);
+  bool keep_unsent(const std::string& node, const mqtt::MessagePtr& message);
+  void store(const std::string& node, const mqtt::MessagePtr& message, std::uint64_t link_number);
+  void release_confirmed(const std::string& node, Peer& peer);
+  void expire_unsent(const std::string& node, Now now);
+  bool has_link(const std::string& node) const;
 
   const WorkerContext worker_;
   ForwardLinks& links_;
+  Outboxes& outboxes_;
   HintReplay& hint_replay_;
-  std::map<std::string, Box> boxes_;  ///< by node
+  std::map<std::string, Peer> peers_;  ///< by node
   std::vector<std::string> unmet_;
   broker::DiscardCounts discards_;
 };

@@ -253,12 +253,15 @@ void Promotion::wave_has_resumed(Now now) {
 void Promotion::inherit_hints(broker::Replayed& replayed) {
   if (std::exchange(hints_inherited_, true)) return;
   qos2_records_ = std::move(replayed.qos2_records);
-  HintsInherited inherited{std::move(replayed.late)};
-  for (broker::JournalHint& envelope : replayed.handoff) {
-    envelope.for_residents = true;
-    if (!replica_reports_.is_promoted(envelope.node)) inherited.envelopes.push_back(std::move(envelope));
+  HintsInherited inherited;
+  for (auto* hints : {&replayed.late, &replayed.handoff}) {
+    for (broker::JournalHint& hint : *hints) {
+      hint.row = 0;
+      const bool has_residents = !replica_reports_.is_promoted(hint.node);
+      if (auto kept = broker::inherit(std::move(hint), has_residents))
+        inherited.envelopes.push_back(*std::move(kept));
+    }
   }
-  for (broker::JournalHint& envelope : inherited.envelopes) envelope.row = 0;
   context_.ports.to_worker(WorkerIndex(0), std::move(inherited));
 }
 

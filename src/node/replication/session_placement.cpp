@@ -4,6 +4,19 @@
 
 namespace meshmq::node {
 
+namespace {
+
+void note_promotion(const ReplicationContext& context, const std::string& node, SessionPlacement& found) {
+  found.promoting = true;
+  if (node == context.config.name) {
+    found.promoting_here = true;
+  } else if (const auto slot = context.cluster.slot_of(node)) {
+    found.promoting_peers.push_back(*slot);
+  }
+}
+
+}  // namespace
+
 SessionPlacement SessionReplication::placement(Now now) {
   SessionPlacement found{.any_durable = replica_reports_.any_durable(),
                          .replica_nodes = streams_.replica_nodes()};
@@ -15,7 +28,7 @@ SessionPlacement SessionReplication::placement(Now now) {
       std::chrono::seconds(1) + (config.pauses_minority() ? config.net_ticktime : Duration(0));
   for (const auto& [replica_node, report] : replica_reports_.reports()) {
     for (const ReplicaInfo& replica : report.replicas) {
-      if (replica.state >= ReplicaInfo::State::promoting) found.promoting = true;
+      if (replica.state >= ReplicaInfo::State::promoting) note_promotion(context_, replica_node, found);
       if (replica.state == ReplicaInfo::State::routes_published) found.promoted.push_back(replica.primary);
       if (replica.state == ReplicaInfo::State::some_published)
         found.partly_promoted.push_back(replica.primary);

@@ -1,7 +1,5 @@
 #include "node/sessions/departure/hint_handover.hpp"
 
-#include <map>
-#include <string>
 #include <utility>
 
 #include "node/forwarding/handover_wire.hpp"
@@ -35,24 +33,9 @@ void HintHandover::advance(Now now) {
   request_.reset();
 }
 
-/// Most messages are stored both for their node and for replay; one hint can stand for both.
-std::vector<broker::JournalHint> HintHandover::copies() const {
-  std::vector<broker::JournalHint> all;
-  replay_.copy_to(all);
-  handoff_.copy_to(all);
-  groups_.copy_sending_to(all);
-  std::vector<broker::JournalHint> unique;
-  std::map<std::pair<std::uint64_t, std::string_view>, std::size_t> places;
-  for (const broker::JournalHint& hint : all) {
-    const auto [place, is_new] = places.try_emplace({hint.message->id(), hint.node}, unique.size());
-    if (is_new) unique.push_back(hint);
-    if (hint.for_residents) unique[place->second].for_residents = true;
-  }
-  return unique;
-}
-
 void HintHandover::send(Now now) {
-  std::vector<broker::JournalHint> hints = copies();
+  std::vector<broker::JournalHint> hints = handoff_.copies();
+  groups_.copy_sending_to(hints);
   moved_ = groups_.extract();
   hints.insert(hints.end(), moved_.begin(), moved_.end());
   for (std::span<const broker::JournalHint> rest = hints; !rest.empty();)

@@ -16,9 +16,8 @@ namespace meshmq::node {
 /// owner.
 class HintHandover {
  public:
-  HintHandover(const WorkerContext& worker, ForwardLinks& links, const HintedHandoff& handoff,
-               const HintReplay& replay, GroupHints& groups)
-      : worker_(worker), links_(links), handoff_(handoff), replay_(replay), groups_(groups) {}
+  HintHandover(const WorkerContext& worker, ForwardLinks& links, HintedHandoff& handoff, GroupHints& groups)
+      : worker_(worker), links_(links), handoff_(handoff), groups_(groups) {}
 
   void begin(const HandOverHints& request, Now now);
   bool is_active() const { return request_.has_value(); }
@@ -26,14 +25,12 @@ class HintHandover {
   void advance(Now now);
 
  private:
-  std::vector<broker::JournalHint> copies() const;
   void send(Now now);
   void cancel(Now now);
 
   const WorkerContext worker_;
   ForwardLinks& links_;
-  const HintedHandoff& handoff_;
-  const HintReplay& replay_;
+  HintedHandoff& handoff_;
   GroupHints& groups_;
   std::optional<HandOverHints> request_;
   TimePoint begun_{};
