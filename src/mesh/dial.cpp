@@ -106,10 +106,34 @@ void Dial::resolve(const std::string& host) {
                             if (!self->done_) return;
                             if (error || found.empty())
                               return self->fail(LinkError::unknown_host, "cannot resolve '" + host + "'");
-                            for (const auto& entry : found)
-                              self->untried_.push_back({entry.endpoint().address(), found.size() > 1});
-                            self->try_next_address();
+                            self->watch_name(host);
+                            self->try_addresses(found);
                           });
+}
+
+void Dial::watch_name(const std::string& host) {
+  lookup_timer_.expires_after(lookup_interval);
+  lookup_timer_.async_wait([self = shared_from_this(), host](error_code cancelled) {
+    if (cancelled || !self->done_ || self->connected_) return;
+    self->resolver_.async_resolve(
+        self->options_.ipv6 ? tcp::v6() : tcp::v4(), host, "",
+        [self, host](error_code, const Endpoints& found) { self->follow_name(host, found); });
+  });
+}
+
+/// Only one change is followed, so that the attempt ends.
+void Dial::follow_name(const std::string& host, const Endpoints& found) {
+  if (!done_ || connected_ || found.empty()) return;
+  const auto is_current = [this](const auto& entry) {
+    return entry.endpoint().address() == current_.address;
+  };
+  std::any_of(found.begin(), found.end(), is_current) ? watch_name(host) : try_addresses(found);
+}
+
+void Dial::try_addresses(const Endpoints& found) {
+  untried_.clear();
+  for (const auto& entry : found) untried_.push_back({entry.endpoint().address(), found.size() > 1});
+  try_next_address();
 }
 
 void Dial::try_next_address() {
@@ -165,6 +189,7 @@ void Dial::connect(std::uint16_t port) {
         error_code ignored;
         self->wire_->socket().set_option(tcp::no_delay(true), ignored);
         // The node is found: what it answers here, it would answer at its other addresses too.
+        self->connected_ = true;
         self->untried_.clear();
         self->failures_.clear();
         self->current_.brief = false;
@@ -250,6 +275,7 @@ void Dial::fail(LinkError error, const std::string& detail) {
 void Dial::finish(tl::expected<Called, DialError> result) {
   if (!done_) return;
   timer_.cancel();
+  lookup_timer_.cancel();
   resolver_.cancel();
   if (!result) wire_->close();
   // Always from the loop, so that whoever starts a dial is not called back while starting it.

@@ -57,9 +57,14 @@ class Dial : public std::enable_shared_from_this<Dial> {
     bool brief = false;
   };
   static constexpr Duration brief_time = std::chrono::seconds(1);
+  static constexpr Duration lookup_interval = std::chrono::seconds(2);
 
   void arm(std::string what);
   void resolve(const std::string& host);
+  /// Until the node is found, looks whether its name has moved away from the address that is being tried.
+  void watch_name(const std::string& host);
+  void follow_name(const std::string& host, const Endpoints& found);
+  void try_addresses(const Endpoints& found);
   void try_next_address();
   /// Handlers of an address that was given up are still called.
   bool is_over(unsigned turn) const { return !done_ || turn != turn_; }
@@ -84,6 +89,8 @@ class Dial : public std::enable_shared_from_this<Dial> {
   boost::asio::ip::tcp::resolver resolver_;
   std::shared_ptr<Wire> wire_;
   boost::asio::steady_timer timer_;
+  boost::asio::steady_timer lookup_timer_{io_};
+  bool connected_ = false;
   Candidate current_;
   std::deque<Candidate> untried_;
   unsigned turn_ = 0;     ///< counts the addresses tried
