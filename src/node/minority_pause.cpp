@@ -24,6 +24,7 @@ void MinorityPause::follow_lease(Now now) {
       "This node has lost the majority: disconnecting all clients (cluster.partition_handling)");
   node_.wills.hold(now);
   set_paused(true, now);
+  node_.wills.clients_are_paused(now);
 }
 
 void MinorityPause::set_paused(bool paused, Now now) {

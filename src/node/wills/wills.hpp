@@ -49,7 +49,14 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   /// The node pauses: its workers drop their wills, and HeldWills takes over.
   void hold(Now now);
   /// The node stops, and only its sessions can keep the wills that it holds.
-  void shut_down(Now now) { held_.return_to_sessions(SIZE_MAX, now); }
+  void shut_down(Now now) {
+    stopping_ = true;
+    held_.return_to_sessions(SIZE_MAX, now);
+  }
+  /// After hold(), once the workers were told to take the wills from their sessions.
+  void clients_are_paused(Now now) {
+    if (stopping_) shut_down(now);
+  }
   void handle(const WillLeft& m, Now now);
   void handle(const WillDropped& m, Now now);
   FrameOwner frames() const override { return FrameOwner::wills; }
@@ -127,6 +134,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   std::set<std::uint64_t> uncommitted_;  ///< wills of dead nodes, numbered as DeadWills::published() counts
   Now now_;
   std::size_t own_bytes_ = 0;
+  bool stopping_ = false;
   bool full_ = false;  ///< the limit has been logged
 };
 
