@@ -3,6 +3,7 @@
 
 #include <map>
 #include <string>
+#include <utility>
 
 #include "cluster/members/quorum.hpp"
 #include "node/contract/peer_event.hpp"
@@ -24,6 +25,7 @@ class FailoverPolicy {
     if (const auto* went = std::get_if<PeerWent>(&event.what)) {
       node.since = node.seen = now.mono;
       node.lost = went->lost;
+      ends_[{event.node, node.incarnation}] = went->lost ? End::lost : End::stopped;
     }
     if (std::holds_alternative<PeerForgotten>(event.what) && !std::exchange(node.forgotten, true))
       node.since = now.mono;
@@ -74,6 +76,12 @@ class FailoverPolicy {
     const auto it = nodes_.find(name);
     return it == nodes_.end() ? 0 : it->second.incarnation;
   }
+  /// How this process last saw that one go.
+  enum class End : std::uint8_t { unseen, stopped, lost };
+  End end_of(const std::string& name, std::uint64_t incarnation) const {
+    const auto it = ends_.find({name, incarnation});
+    return it == ends_.end() ? End::unseen : it->second;
+  }
   /// The node has closed its link, and refuses connections.
   bool is_dead(const std::string& name) const {
     const auto it = nodes_.find(name);
@@ -100,6 +108,7 @@ class FailoverPolicy {
 
   ReplicationContext& context_;
   std::map<std::string, Node> nodes_;
+  std::map<std::pair<std::string, std::uint64_t>, End> ends_;
 };
 
 }  // namespace meshmq::node

@@ -167,8 +167,19 @@ bool SessionReplication::is_undisputed() const {
   return stage_ == Stage::serving && told_ && told_->complete && !promotion_.busy();
 }
 
+/// A client asks for the failover of its session, but nobody would for a lane that the handover has left here.
+void SessionReplication::give_up_lanes() {
+  const Config& config = context_.config;
+  if (config.handover_wait == Duration(0) || context_.cluster.lasting().empty() ||
+      !failover_.request(config.name, now_))
+    return;
+  if (std::ranges::any_of(moves_.client_ids(), [](const std::string& id) { return broker::is_lane(id); }))
+    context_.broadcast(replica_wire::Promote{config.name});
+}
+
 bool SessionReplication::wind_up() {
   ending_ = true;
+  if (stage_ == Stage::serving) give_up_lanes();
   for (const auto& [id, replica] : held_.all()) {
     const bool outdated =
         context_.cluster.said_goodbye(replica.primary) && replica_reports_.is_outdated(replica);
@@ -491,12 +502,35 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
   const bool able = stage_ == Stage::serving && !ending_ && !promotion_.busy() && replica.is_usable() &&
                     held_.is_on_disk(replica);
   if (!due || !able || !replica_reports_.all_have_reported() || !replica_reports_.is_best(replica)) return;
-  // Peers keep the wills of a failed node only.
-  const bool has_stopped = primary == nullptr && (context_.cluster.said_goodbye(replica.primary) ||
-                                                  context_.cluster.membership().was_stopped(replica.primary));
-  const bool all_have_failed =
-      !replica_reports_.has_survivor() && failover_.incarnation_of(replica.primary) == 0;
-  promotion_.begin(id, (has_stopped && !replica_reports_.is_outdated(replica)) || all_have_failed);
+  if (!awaits_rival(replica)) promotion_.begin(id, owns_wills(replica));
+}
+
+/// Another node is about to report a replica of the same journal that it has held back, and could take that
+/// for the best. Only a current replica of a missing member need not wait for it.
+bool SessionReplication::awaits_rival(const StoredReplica& replica) const {
+  const cluster::Cluster& cluster = context_.cluster;
+  if (!replica.left_behind && cluster.membership().is_member(replica.primary) &&
+      !cluster.running(replica.primary))
+    return false;
+  return std::ranges::any_of(held_back_.all(), [&](const auto& item) {
+    return item.first != context_.config.name &&
+           std::ranges::count(item.second, replica.position.log, &LogPosition::log) != 0;
+  });
+}
+
+/// Peers keep only the wills of a process that they saw fail. If the primary is running, it has lost its disk,
+/// and the process that wrote the replica decides.
+bool SessionReplication::owns_wills(const StoredReplica& replica) const {
+  const cluster::Cluster& cluster = context_.cluster;
+  const FailoverPolicy::End end = failover_.end_of(replica.primary, replica.included_by);
+  const bool is_back = replica_reports_.primary_of(replica) != nullptr;
+  const bool has_stopped =
+      is_back ? end == FailoverPolicy::End::stopped
+              : cluster.said_goodbye(replica.primary) || cluster.membership().was_stopped(replica.primary);
+  const bool is_unmet =
+      is_back ? end == FailoverPolicy::End::unseen : failover_.incarnation_of(replica.primary) == 0;
+  return (has_stopped && !replica_reports_.is_outdated(replica)) ||
+         (is_unmet && !replica_reports_.has_survivor());
 }
 
 void SessionReplication::report() {

@@ -24,6 +24,9 @@ std::size_t SessionHandover::refusals(const std::string& client_id) const {
 void SessionHandover::list() {
   const std::size_t tries_max = cluster_.lasting().size() * tries_per_node;
   std::vector<std::string> client_ids = moves_.client_ids();
+  // A lane that stays behind causes a failover too.
+  std::stable_partition(client_ids.begin(), client_ids.end(),
+                        [](const std::string& client_id) { return broker::is_lane(client_id); });
   std::stable_partition(client_ids.begin(), client_ids.end(),
                         [this](const std::string& client_id) { return preferred_.contains(client_id); });
   for (const std::string& client_id : client_ids) {
