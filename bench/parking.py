@@ -73,13 +73,14 @@ def compare(seconds: list[float]) -> str:
 
 
 def queue_case(programs: pathlib.Path, count: int) -> str:
-    seconds = []
+    seconds, cpu = [], []
     for stuck, wanted in (b"", count), (b"0", count // 10 * 9):
         with filled_queue(programs, count) as node:
-            began = time.monotonic()
+            began, cpu_before = time.monotonic(), node.cpu_seconds()
             consume(node, stuck, wanted)
             seconds.append(time.monotonic() - began)
-    return compare(seconds)
+            cpu.append(node.cpu_seconds() - cpu_before)
+    return f"{compare(seconds)}; in CPU time, {compare(cpu)}"
 
 
 def memory_case(programs: pathlib.Path, count: int) -> str:

@@ -306,6 +306,7 @@ void SessionJournal::mark_finished(Session& session, RowNumber row, bool may_ski
           passes_backlog || (index.size() >= config_.paging.bulk.messages && index.first_row() < row);
     });
   }
+  if (passes_backlog && !may_skip && row > session.journal->finished_max) ++dedup_overflow_;
   if (!passes_backlog) session.journal->finished_max = std::max(session.journal->finished_max, row);
 }
 

@@ -16,7 +16,11 @@ Duration redispatch_delay(const DeclaredQueue& queue, unsigned failures) {
 
 Blame blame(const DeclaredQueue& queue, Attempts& attempts, LeaseOutcome outcome) {
   using enum LeaseOutcome;
-  if (outcome == unsent) --attempts.deliveries;
+  if (outcome == unsent || outcome == denied) --attempts.deliveries;
+  if (outcome == denied) {
+    attempts.last_failure = static_cast<unsigned>(denied);
+    return {false, denial_delay};
+  }
   if (outcome < lost) return {};
   const bool is_clean = outcome == left || outcome == left_alone;
   if (is_clean && attempts.deliveries <= clean_returns_max + attempts.failures) return {};
@@ -42,6 +46,7 @@ std::string_view failure_reason(const Attempts& attempts) {
   using enum LeaseOutcome;
   const auto outcome = static_cast<LeaseOutcome>(attempts.last_failure);
   if (outcome == rejected || outcome == discarded) return "rejected";
+  if (outcome == denied) return "not_authorized";
   if (outcome == timeout) return "timeout";
   return outcome == undeliverable ? "undeliverable" : "disconnected";
 }

@@ -10,6 +10,8 @@ namespace meshmq::broker {
 /// A clean disconnect is no failure until a message has returned this often without one. The limit is for
 /// workers that send DISCONNECT when a job makes them exit.
 inline constexpr std::uint32_t clean_returns_max = 10;
+/// Nothing announces that a right has returned, so a denied message is offered again after this time.
+inline constexpr Duration denial_delay = std::chrono::seconds(2);
 
 struct Blame {
   bool is_dead = false;

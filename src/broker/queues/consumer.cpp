@@ -17,6 +17,7 @@ constexpr Duration unsent_lease_wait{500};
 
 void QueueConsumer::subscribe(const DeclaredQueue& queue, SubscriptionOptions options, std::size_t credit,
                               Now now) {
+  filter_ = queue.filter;
   options_ = options;
   ack_timeout_ = queue.ack_timeout;
   if (std::exchange(credit_, credit) != credit) id_ == 0 ? attach(now) : send_credit(now);
@@ -90,14 +91,27 @@ void QueueConsumer::pump(bool yields, Now now) {
   }
 }
 
+/// If the ACL allows the queue's filter and excepts only this topic, the message is at fault.
+bool QueueConsumer::lacks_right_to_queue(const mqtt::Message& message) const {
+  if (!session_.view || !session_.view->filter) return false;
+  const auto denies = [this](std::string_view name) {
+    return !session_.view->filter->allows(session_, name.substr(session_.view->hidden(name)));
+  };
+  return denies(message.topic()) && denies(filter_);
+}
+
 void QueueConsumer::deliver(const LeaseSignal& lease, Now now) {
   unsent_since_ = now.mono;
+  const auto is_denied = [&] { return knows_clean_ends_ && lacks_right_to_queue(*lease.message); };
+  // An attempt to send it would be reported as another dropped delivery.
+  if (was_denied_ && is_denied()) return send(LeaseSignal::Kind::settle, lease.number, LeaseOutcome::denied);
   const bool retain = options_.retain_as_published && lease.message->retain();
   const std::optional<mqtt::PacketId> packet_id = context_.world.delivery.send_leased(
       session_, {lease.message, SubscriptionIds(options_.subscription_id), qos(), retain}, now);
   const Sent sent{packet_id.value_or(0), id_, lease.number, lease.message->id()};
-  if (sent.packet_id == 0)
-    return settle(sent, packet_id ? LeaseOutcome::acknowledged : LeaseOutcome::undeliverable);
+  was_denied_ = !packet_id && is_denied();
+  if (!packet_id) return settle(sent, was_denied_ ? LeaseOutcome::denied : LeaseOutcome::undeliverable);
+  if (sent.packet_id == 0) return settle(sent, LeaseOutcome::acknowledged);
   if (sent_.empty()) ack_timer_.observe(packet_id, now.mono);
   sent_.push_back(sent);
   ++load_.held;

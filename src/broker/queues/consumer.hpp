@@ -72,6 +72,7 @@ class QueueConsumer {
   mqtt::QoS qos() const { return mqtt::min_qos(options_.qos(), mqtt::QoS::at_least_once); }
   bool has_room() const;
   bool take_room(const LeaseSignal& lease);
+  bool lacks_right_to_queue(const mqtt::Message& message) const;
   void deliver(const LeaseSignal& lease, Now now);
   void settle(const Sent& sent, LeaseOutcome outcome);
   void return_unsent();
@@ -87,6 +88,7 @@ class QueueConsumer {
   ConnectionLoad& load_;
   const std::string group_;
   const std::string lane_;
+  std::string filter_;
   SubscriptionOptions options_{};
   Duration ack_timeout_{};
   std::size_t credit_ = 0;  ///< 0: unsubscribed
@@ -111,6 +113,7 @@ class QueueConsumer {
   /// The IDs of the last messages, whose acknowledgements may have missed a queue that was moving.
   std::deque<std::uint64_t> acknowledged_;
   bool holds_isolated_ = false;
+  bool was_denied_ = false;                        ///< its last lease
   Duration drain_wait_ = std::chrono::seconds(1);  ///< doubles until it suffices for the client's jobs
   AckTimer ack_timer_;
 };

@@ -30,6 +30,7 @@ enum class LeaseOutcome : std::uint8_t {
   undeliverable = 8,
   left_alone = 9,  ///< as `left`, and held alone
   left = 10,       ///< with a connection that has ended cleanly
+  denied = 11,     ///< the consumer has no right to the queue
 };
 
 struct LeaseSignal {
@@ -47,7 +48,7 @@ struct LeaseSignal {
     settle_claimed = 8,
   };
   /// Bits of the number in `attached`.
-  static constexpr std::uint64_t knows_clean_ends = 1;
+  static constexpr std::uint64_t knows_clean_ends = 1;  ///< and LeaseOutcome::denied
   static constexpr std::uint64_t awaits_claims = 2;
   /// The outcome in a `lease` that its connection must hold alone.
   static constexpr LeaseOutcome to_isolate = LeaseOutcome::lost;

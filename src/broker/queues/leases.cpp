@@ -132,6 +132,7 @@ void Leases::park_behind(Key& key, LeaseNumber kept) {
 }
 
 void Leases::make_room() {
+  for (auto& [id, consumer] : consumers_) consumer.denied = 0;
   const bool is_stale = first_lease_of(waiting_) <= std::exchange(last_seen_, last_number_);
   unparkable_ = {std::min(unparkable_.messages, waiting_.size()),
                  std::min(unparkable_.bytes, bytes_ - leased_bytes_)};
@@ -143,7 +144,7 @@ void Leases::make_room() {
 
 bool Leases::has_free_consumer() const {
   return ready_.plain.empty() && std::ranges::any_of(with_room_, [this](const auto& one) {
-           return consumers_.at(one.second).declined < declined_max;
+           return consumers_.at(one.second).takes_new();
          });
 }
 
@@ -170,7 +171,7 @@ std::optional<LeaseNumber> Leases::lease(TimePoint now) {
       if (consumer.leases != 0) draining_for_ = number;
     }
     ++item.attempts.deliveries;
-    grant(id, item, number);
+    grant(id, item, number, now);
     return number;
   }
   return std::nullopt;
@@ -180,8 +181,11 @@ LeaseNumber Leases::choose(ConsumerId id, const Consumer& consumer, TimePoint no
   const auto fits = std::ranges::find_if(
       declined_, [&](LeaseNumber one) { return std::ranges::count(items_.at(one).declined_by, id) == 0; });
   LeaseNumber number = fits == declined_.end() ? no_lease : *fits;
-  if (consumer.declined >= declined_max) return number;
-  number = std::min({number, first_lease_of(ready_.plain), first_lease_of(consumer.ready.plain)});
+  if (!consumer.takes_new()) return number;
+  const Numbers& own = consumer.ready.plain;
+  const auto next = std::ranges::find_if(
+      own, [&](LeaseNumber one) { return !must_leave_room(items_.at(one).key, consumer, now); });
+  number = std::min({number, first_lease_of(ready_.plain), next == own.end() ? no_lease : *next});
   if (consumer.suspects < consumer.suspects_max)
     number = std::min({number, first_lease_of(ready_.suspects), first_lease_of(consumer.ready.suspects)});
   const bool may_isolate = consumer.isolation_at <= now && (consumer.leases == 0 || draining_for_ == 0);
@@ -193,15 +197,29 @@ LeaseNumber Leases::choose(ConsumerId id, const Consumer& consumer, TimePoint no
   return is_reserved ? number : first_lease_of(to_isolate_);
 }
 
-void Leases::grant(ConsumerId id, Item& item, LeaseNumber number) {
+/// A key whose jobs may hang takes two thirds of the room that the others leave. A fixed limit would stall a
+/// consumer that acknowledges only full batches, so it lasts only if later leases are acknowledged first.
+bool Leases::must_leave_room(OrderingKey hash, const Consumer& consumer, TimePoint now) const {
+  if (consumer.acknowledged_key == hash) return false;
+  const Key& key = keys_.at(hash);
+  const std::size_t share =
+      std::max({2 * (consumer.credit - consumer.leases), consumer.credit / 8, std::size_t{3}});
+  return key.leases >= share &&
+         (consumer.acknowledged_turn > key.progress_turn || now < key.progress_at + reserve_wait);
+}
+
+void Leases::grant(ConsumerId id, Item& item, LeaseNumber number, TimePoint now) {
+  item.turn = turn_ + 1;
   if (is_ordered()) {
     waiting_.erase(number);
     change_key(item.key, [&](Key& key) {
       key.waiting.erase(number);
       key.owner = id;
       key.newest_lease = number;
-      key.retrying = item.attempts.failures != 0 && !item.attempts.suspect;
-      ++key.leases;
+      key.retrying = item.attempts.last_failure != 0 && !item.attempts.suspect;
+      if (++key.leases != 1) return;
+      key.progress_turn = item.turn;
+      key.progress_at = now;
     });
   } else {
     withdraw(number);
@@ -220,7 +238,12 @@ void Leases::release(Item& item, LeaseNumber number, LeaseOutcome outcome, TimeP
   Consumer& consumer = consumers_.at(item.holder);
   --consumer.leases;
   if (item.attempts.suspect) --consumer.suspects;
-  if (item.attempts.suspect && outcome == LeaseOutcome::acknowledged) ++consumer.suspects_max;
+  consumer.denied = outcome == LeaseOutcome::denied ? consumer.denied + 1 : 0;
+  if (outcome == LeaseOutcome::acknowledged) {
+    if (item.attempts.suspect) ++consumer.suspects_max;
+    consumer.acknowledged_key = item.key;
+    consumer.acknowledged_turn = std::max(consumer.acknowledged_turn, item.turn);
+  }
   if (consumer.isolated == number) {
     consumer.isolated = 0;
     // A connection that does not drain spends at most a fifth of its time on trying.
@@ -240,7 +263,8 @@ Leases::Settled Leases::settle(ConsumerId id, LeaseNumber number, LeaseOutcome o
   const OrderingKey hash = item.key;
   release(item, number, outcome, now);
   Settled settled = Settled::done;
-  if (outcome == LeaseOutcome::undeliverable && decline(item, id)) outcome = LeaseOutcome::unsent;
+  const bool is_unfit = outcome == LeaseOutcome::undeliverable || outcome == LeaseOutcome::denied;
+  if (is_unfit && decline(item, id)) outcome = LeaseOutcome::unsent;
   if (outcome != LeaseOutcome::acknowledged) {
     const Blame verdict = blame(queue_, item.attempts, outcome);
     if (verdict.delay != Duration(0)) item.retry_at = now + verdict.delay;
@@ -250,6 +274,8 @@ Leases::Settled Leases::settle(ConsumerId id, LeaseNumber number, LeaseOutcome o
   if (!is_ordered()) return settled;
   change_key(hash, [&](Key& key) {
     if (--key.leases == 0) key.owner = 0;
+    key.progress_turn = turn_;
+    key.progress_at = now;
     key.draining = key.owner != 0 && (key.draining || settled != Settled::done || consumer_count() > 1);
   });
   return settled;
@@ -271,7 +297,7 @@ void Leases::forget_declines(Item& item) {
 
 void Leases::inherit(LeaseNumber number) {
   if (!std::exchange(inherited_, true)) set_credit(unclaimed, 0);
-  grant(unclaimed, items_.at(number), number);
+  grant(unclaimed, items_.at(number), number, {});
 }
 
 /// Its key stays with `unclaimed`, and so gets no more leases until these have ended.

@@ -46,11 +46,15 @@ class Leases {
   /// Messages that wait in memory for their key. Beyond this they are parked, unless they leave quickly.
   static constexpr PageSize waiting_max{2000, 16 * 1024 * 1024};
   /// A consumer gets no new messages while this many that it could not receive wait for another one.
+  /// Nor does it get any before the next make_room(), if it has been denied this many in a row.
   static constexpr std::size_t declined_max = 64;
+  /// How long a key that has had no acknowledgement leaves a part of its consumer's credit to other keys.
+  static constexpr Duration reserve_wait = std::chrono::seconds(2);
 
   struct Item : LoadedMessage {
     ConsumerId holder = 0;
-    TimePoint retry_at{};  ///< TimePoint{}: not delayed
+    std::uint64_t turn = 0;  ///< in which it was leased
+    TimePoint retry_at{};    ///< TimePoint{}: not delayed
     std::vector<ConsumerId> declined_by{};
   };
   enum class Settled : std::uint8_t { unknown, returned, done, dead };
@@ -107,15 +111,23 @@ class Leases {
     std::size_t suspects = 0;
     std::size_t suspects_max = 1;  ///< grows with each one that it acknowledges
     std::size_t declined = 0;
+    std::size_t denied = 0;
+    std::optional<OrderingKey> acknowledged_key{};  ///< the last one
+    std::uint64_t acknowledged_turn = 0;            ///< the highest
     LeaseNumber isolated = 0;
     TimePoint isolation_at{};  ///< when that began, or else when the next may begin
     std::uint64_t rank = 0;    ///< the lowest is served first
     Ready ready{};             ///< the next messages of its keys
+
+    bool takes_new() const { return declined < declined_max && denied < declined_max; }
   };
   struct Key {
     ConsumerId owner = 0;
     std::size_t leases = 0;
     LeaseNumber newest_lease = 0;
+    /// When it got its owner, or else when a lease was last settled.
+    std::uint64_t progress_turn = 0;
+    TimePoint progress_at{};
     bool draining = false;
     bool retrying = false;  ///< its newest lease has failed before
     Numbers waiting{};
@@ -128,7 +140,8 @@ class Leases {
   /// nullptr: it must wait until its key has no owner.
   Numbers* ready_list(const Item& item, ConsumerId owner);
   LeaseNumber choose(ConsumerId id, const Consumer& consumer, TimePoint now) const;
-  void grant(ConsumerId id, Item& item, LeaseNumber number);
+  bool must_leave_room(OrderingKey hash, const Consumer& consumer, TimePoint now) const;
+  void grant(ConsumerId id, Item& item, LeaseNumber number, TimePoint now);
   void release(Item& item, LeaseNumber number, LeaseOutcome outcome, TimePoint now);
   void return_leases(ConsumerId id, LeaseOutcome outcome);
   /// Returns whether another consumer may be able to receive it.

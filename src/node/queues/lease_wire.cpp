@@ -31,7 +31,7 @@ bool read_lease_signal(ByteReader& r, broker::LeaseSignal& signal, WallMillis cl
     signal.message = std::move(*message);
   }
   return r.ok() && signal.consumer != 0 && signal.kind >= Kind::attach &&
-         signal.kind <= Kind::settle_claimed && signal.outcome <= broker::LeaseOutcome::left;
+         signal.kind <= Kind::settle_claimed && signal.outcome <= broker::LeaseOutcome::denied;
 }
 
 }  // namespace

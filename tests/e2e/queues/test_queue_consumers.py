@@ -9,7 +9,7 @@ from support.queue_checks import consumer, ctl_json, jobs, wait_queue, work_off
 PUBACK = 4
 
 
-def judging(node, verdict, topic_filter="$queue/jobs"):
+def judging(node, verdict, topic_filter="$queue/jobs", window=1):
     """It answers each message with the reason code verdict(message), or not at all. `ids` has the packet IDs."""
 
     def answer(_, packet_id):
@@ -17,7 +17,7 @@ def judging(node, verdict, topic_filter="$queue/jobs"):
         if (code := verdict(client.messages[-1])) is not None:
             client.send_packet(PUBACK, 0, struct.pack(">HB", packet_id, code))
 
-    client = node.client(version=5, properties={"receive_maximum": 1})
+    client = node.client(version=5, properties={"receive_maximum": window})
     client.ids, client._acknowledge = [], answer
     client.subscribe(topic_filter, qos=1)
     return client
