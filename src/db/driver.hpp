@@ -195,6 +195,10 @@ class Connection {
   /// runs would store it twice, so the driver cancels it or asks the server about it, through `side`. Returns
   /// whether an outcome is still to be expected. Under Network::watch(), it runs on that thread.
   virtual bool keep_waiting(Network& /*side*/, unsigned /*round*/) const { return false; }
+  /// For keep_waiting() without Options::has_spare_connection, when a slow server looks like a dead one.
+  bool waits_without_asking(unsigned round) const {
+    return options_.timeout * round < std::chrono::minutes(1);
+  }
   bool expects_locks() const { return expects_locks_; }
   bool is_overdue() const { return network_.time_left() == Duration(0); }
 

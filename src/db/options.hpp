@@ -57,6 +57,7 @@ struct Options {
   std::string sentinel_password;
   std::string database;
   std::size_t pool = 1;
+  bool has_spare_connection = true;  ///< besides `pool`, to ask the server about a late write
   Duration timeout{};
   TlsOptions tls;
   MongoOptions mongo;

@@ -98,8 +98,9 @@ class RedisConnection final : public Connection {
  private:
   /// Redis runs one command at a time, so it is still busy with the write, or with something before it, for
   /// as long as it does not answer a new connection. With other servers to turn to, failover comes first.
-  bool keep_waiting(Network& side, unsigned /*round*/) const override {
+  bool keep_waiting(Network& side, unsigned round) const override {
     if (is_cluster() || !options().group.empty() || options().servers.size() > 1) return false;
+    if (!options().has_spare_connection) return waits_without_asking(round);
     bool is_busy = false;
     const auto answered =
         side.first_of({&home_, 1}, [&](const Server& server, const std::string& address) -> Result<void> {

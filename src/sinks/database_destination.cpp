@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <deque>
@@ -74,10 +75,10 @@ class BatchWriter {
 
   bool is_still_locked() const { return batch_->was_parked && has_met_locks_; }
 
-  Result<void> run(db::Connection& connection) {
+  Result<void> run(db::Connection& connection, const std::atomic<bool>& draining) {
     // No write begins after this time, so that a slow server's progress is committed.
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-    while (first_ < rows_.size() && !overloaded_) {
+    while (first_ < rows_.size() && !overloaded_ && !draining) {
       if (std::chrono::steady_clock::now() > end) {
         result.error = "the server is too slow for a whole batch; lower batch_size";
         break;
@@ -251,6 +252,8 @@ class DatabaseDestination final : public Destination {
     start_writes();
   }
 
+  void drain() override { draining_ = true; }
+
  private:
   /// Lanes that update the same rows deadlock each other again and again, so they then take turns.
   bool is_serialized() const { return std::chrono::steady_clock::now() < serialized_until_; }
@@ -268,7 +271,7 @@ class DatabaseDestination final : public Destination {
     writer->serialized = is_serialized();
     if (waits) writer->wait_for_locks(turn.first_key);
     ++writing_;
-    submit([writer](db::Connection& connection) { return writer->run(connection); },
+    submit([this, writer](db::Connection& connection) { return writer->run(connection, draining_); },
            [this, writer, &turn, written = std::move(done)](const Result<void>& result) {
              --writing_;
              note(result);
@@ -326,6 +329,7 @@ class DatabaseDestination final : public Destination {
   std::map<std::uint16_t, LockTurn> lock_turns_;  ///< by lane
   std::deque<std::pair<BatchPtr, Written>> queued_;
   std::size_t writing_ = 0;
+  std::atomic<bool> draining_ = false;
   std::chrono::steady_clock::time_point serialized_until_{};
   std::uint64_t last_job_ = 0;
   std::map<std::uint64_t, Tested> waiting_;
@@ -368,7 +372,8 @@ db::Options database_options(const rule::Value& config, const rule::DatabaseKind
 }
 
 db::Options with_inquiry_connection(db::Options options) {
-  if (options.pool > 1) --options.pool;
+  options.has_spare_connection = options.pool > 1;
+  if (options.has_spare_connection) --options.pool;
   return options;
 }
 

@@ -76,6 +76,8 @@ class Destination {
   /// outstanding at most. After a record that is neither written, rejected nor skippable, the later ones
   /// with its rule::order_of() must be `retry`.
   virtual void write(BatchPtr batch, Written done) = 0;
+  /// It will be destroyed once its batches are answered, so it should begin no further request for them.
+  virtual void drain() {}
 };
 using DestinationPtr = std::shared_ptr<Destination>;
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <deque>
 #include <map>
@@ -20,6 +21,7 @@
 #include "sinks/http_pacing.hpp"
 #include "sinks/narrowing.hpp"
 #include "sinks/rejection.hpp"
+#include "sinks/request_pace.hpp"
 #include "sinks/suspect_keys.hpp"
 
 namespace meshmq::sinks {
@@ -32,6 +34,8 @@ constexpr std::chrono::seconds batch_time_max{20};
 constexpr std::size_t request_head_bytes_max = 1'000'000;
 /// A request with several records is first repeated unchanged, with the same Idempotency-Key.
 constexpr unsigned repeats_before_narrowing = 3;
+/// A key that meets a rate limit more often in one batch is parked, because the limit may be its own.
+constexpr unsigned paced_requests_max = 3;
 
 struct HttpJob {
   BatchPtr batch{};
@@ -52,6 +56,8 @@ struct HttpSequence {
   std::vector<const rule::Record*> records{};
   std::size_t first = 0;  ///< the records before it are settled
   Narrowing narrowing{};
+  unsigned paced_requests = 0;
+  unsigned paced_repeats = 0;  ///< of the current request
 
   std::size_t index_of(const rule::Record* record) const {
     return static_cast<std::size_t>(record - job->batch->records.data());
@@ -118,12 +124,15 @@ class HttpDestination final : public Destination {
         pool_size_(static_cast<std::size_t>(setup.config["pool_size"].integer())),
         request_size_(Duration(setup.config["request_timeout"].integer())),
         health_(*host_, Duration(setup.config["health_check_interval"].integer()),
-                [this](Tested done) { test(std::move(done)); }) {
+                [this](Tested done) { test(std::move(done)); }),
+        pace_timer_(host_->io()) {
     for (const rule::Value& status : setup.config["retry_statuses"].items())
       retry_statuses_.insert(static_cast<unsigned>(status.integer()));
   }
   ~HttpDestination() override {
     for (const auto& [id, cancel] : requests_) cancel();
+    // What the server has accepted must not be sent again.
+    for (const auto& job : jobs_) job->done(std::move(job->result));
   }
 
   void start() override { health_.start(); }
@@ -138,6 +147,7 @@ class HttpDestination final : public Destination {
   void write(BatchPtr batch, Written done) override {
     const auto job = std::make_shared<HttpJob>(
         HttpJob{std::move(batch), std::move(done), std::chrono::steady_clock::now() + batch_time_max});
+    jobs_.push_back(job);
     job->result.outcomes.assign(job->batch->records.size(), rule::Outcome::retry);
     job->narrows = repeats_[job->batch->lane] >= repeats_before_narrowing || !job->batch->skippable.empty() ||
                    job->batch->was_parked;
@@ -161,6 +171,11 @@ class HttpDestination final : public Destination {
       sequence->records.push_back(&record);
     }
     end_sequence(*job);
+    send_waiting();
+  }
+
+  void drain() override {
+    for (const auto& job : jobs_) job->abandoned = true;
     send_waiting();
   }
 
@@ -193,11 +208,13 @@ class HttpDestination final : public Destination {
       auto& line =
           !waiting_retries_.empty() && running_retries_ <= pool_size_ / 4 ? waiting_retries_ : waiting_;
       if (line.empty()) return;
+      const auto now = std::chrono::steady_clock::now();
+      if (now < pace_.next_at() && !line.front()->job->abandoned) return wait_for_pace();
       const HttpSequencePtr sequence = std::move(line.front());
       line.pop_front();
       HttpJob& job = *sequence->job;
-      if (job.abandoned || std::chrono::steady_clock::now() > job.deadline) {
-        if (job.result.error.empty())
+      if (job.abandoned || now > job.deadline) {
+        if (!job.abandoned && job.result.error.empty())
           job.result.error = fmt::format("the server is too slow for the backlog; {}", advice(*sequence));
         end_sequence(job);
         continue;
@@ -206,7 +223,15 @@ class HttpDestination final : public Destination {
     }
   }
 
+  void wait_for_pace() {
+    pace_timer_.expires_at(pace_.next_at());
+    pace_timer_.async_wait([this, alive = std::weak_ptr(alive_)](boost::system::error_code error) {
+      if (!error && !alive.expired()) send_waiting();
+    });
+  }
+
   std::string_view advice(const HttpSequence& sequence) const {
+    if (pace_.is_active()) return "it limits the rate of requests, so raise that limit or use batches";
     if (running_ + 1 >= pool_size_) return "raise pool_size";
     return sequence.shares_requests
                ? "use more lanes, and an ordering_key that spreads the records over them"
@@ -225,8 +250,9 @@ class HttpDestination final : public Destination {
     }
     ++running_;
     if (sequence->job->batch->was_parked) ++running_retries_;
-    send(std::move(request), [this, sequence, records, began = std::chrono::steady_clock::now()](
-                                 const Result<http::Response>& response) {
+    const auto began = std::chrono::steady_clock::now();
+    pace_.sent(began);
+    send(std::move(request), [this, sequence, records, began](const Result<http::Response>& response) {
       --running_;
       if (sequence->job->batch->was_parked) --running_retries_;
       response ? health_.answered() : health_.unreachable(response.error().message);
@@ -234,9 +260,26 @@ class HttpDestination final : public Destination {
         const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
         request_size_.note(sequence->bytes_of(records), time, response.has_value());
       }
-      proceed(sequence, settle(*sequence, records, response));
+      if (response && adjust_pace(*sequence, *response, began)) {
+        line_of(*sequence->job).push_front(sequence);
+      } else {
+        proceed(sequence, settle(*sequence, records, response));
+      }
       send_waiting();
     });
+  }
+
+  /// Returns whether to repeat the request. nginx reports its rate limit with 503.
+  bool adjust_pace(HttpSequence& sequence, const http::Response& response, RequestPace::Time began) {
+    const auto now = std::chrono::steady_clock::now();
+    const unsigned repeats = std::exchange(sequence.paced_repeats, 0);
+    if (!is_retried(response)) pace_.accepted(now);
+    if ((response.status != 429 && response.status != 503) || pause_asked_by(response) != Duration(0))
+      return false;
+    if (!pace_.refused({began, repeats, sequence.job->batch->was_parked}, now)) return false;
+    if (repeats == 0 && ++sequence.paced_requests > paced_requests_max) return false;
+    sequence.paced_repeats = repeats + 1;
+    return true;
   }
 
   void proceed(const HttpSequencePtr& sequence, bool may_continue) {
@@ -309,6 +352,7 @@ class HttpDestination final : public Destination {
     // An error of the whole write would pause the sink for keys that are already parked.
     if (job.batch->was_parked && !job.result.rejections.empty()) job.result.error.clear();
     job.done(std::move(job.result));
+    std::erase_if(jobs_, [&](const auto& one) { return one.get() == &job; });
   }
 
   const std::shared_ptr<Host> host_;
@@ -323,6 +367,10 @@ class HttpDestination final : public Destination {
   SuspectKeys suspects_;
   std::map<std::uint16_t, unsigned> repeats_;  ///< by lane, in a row
   HealthCheck health_;
+  RequestPace pace_;
+  boost::asio::steady_timer pace_timer_;
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  std::vector<std::shared_ptr<HttpJob>> jobs_;  ///< not yet answered
   std::deque<HttpSequencePtr> waiting_;
   std::deque<HttpSequencePtr> waiting_retries_;
   std::size_t running_ = 0;

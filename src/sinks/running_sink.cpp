@@ -70,6 +70,10 @@ void RunningSink::finish(node::SinkWriteId id, rule::BatchResult result) {
   });
 }
 
+void RunningSink::drain() {
+  if (destination_) destination_->drain();
+}
+
 void RunningSink::close() {
   receiving_.clear();
   fetching_.clear();

@@ -38,6 +38,7 @@ class RunningSink final : public Host, public std::enable_shared_from_this<Runni
   /// Instead of start(). `done` is called once, from the loop, unless it is closed first.
   void test(const std::string& statement, const Destination::Tested& done);
   void write(node::SinkWriteId id, node::SinkWrite work);
+  void drain();
   /// Outstanding batches are retried.
   void close();
 

@@ -96,6 +96,12 @@ void Service::open(const rule::Resource& resource) {
   });
 }
 
+void Service::drain(const std::string& resource) {
+  impl_->post([&impl = *impl_, resource] {
+    if (const auto sink = impl.sinks.find(resource); sink != impl.sinks.end()) sink->second->drain();
+  });
+}
+
 void Service::close(const std::string& resource) {
   impl_->post([&impl = *impl_, resource] { impl.close(resource); });
 }

@@ -300,7 +300,8 @@ class MongoConnection final : public Connection {
   }
 
   /// An insert that waits for its write concern has been applied, and cannot be taken back.
-  bool keep_waiting(Network& side, unsigned /*round*/) const override {
+  bool keep_waiting(Network& side, unsigned round) const override {
+    if (!options().has_spare_connection) return waits_without_asking(round);
     MongoConnection observer(options(), side);
     return session_id_ && observer.open() && observer.finds_operation_of(session_id_.get());
   }

@@ -265,7 +265,8 @@ class MysqlConnection final : public Connection {
 
  private:
   /// KILL is not used: behind a load balancer, the same ID may be that of another server's session.
-  bool keep_waiting(Network& side, unsigned /*round*/) const override {
+  bool keep_waiting(Network& side, unsigned round) const override {
+    if (!options().has_spare_connection) return waits_without_asking(round);
     Network* const own = std::exchange(thread_network, &side);
     const bool is_running = MysqlConnection(options(), side).finds_busy(session_);
     thread_network = own;

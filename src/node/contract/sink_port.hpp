@@ -28,6 +28,8 @@ class SinkPort {
   /// This node runs a lane of the resource, or the resource has changed. Connects to the destination, and
   /// reports its state through Integration::set_connected() from now on.
   virtual void open(const rule::Resource& resource) = 0;
+  /// close() or open() will follow. Outstanding batches end as soon as the results of their running requests are known.
+  virtual void drain(const std::string& /*resource*/) {}
   virtual void close(const std::string& resource) = 0;
   /// Writes a batch of rule::Record. A lane has one outstanding at most. Integration::written() follows
   /// exactly once and within a bounded time, also if the resource is closed or opened again meanwhile.

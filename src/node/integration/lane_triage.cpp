@@ -31,6 +31,7 @@ void LaneTriage::add(broker::LentRecords lent, std::uint64_t parks_seen) {
 
 void LaneTriage::start_over() {
   for (Entry& entry : entries_) entry.failure.reset();
+  interrupted_ = false;
   step_ = Step::in_order;
   evidence_.streak = 0;
   evidence_.rejecting_since.reset();
@@ -235,6 +236,7 @@ void LaneTriage::settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResu
     return settled_.dropped.push_back(std::exchange(entry, {}).record);
   // Overload that is reported for the record itself may be a limit for its key.
   if (outcome == retry || (outcome == overloaded && why.error.empty())) return;
+  entry.record = evidence_.with_fallbacks(entry.record);
   if (outcome == overloaded || must_wait(entry, outcome))
     return (void)blocked.emplace(rule::order_of(*entry.record), std::move(why.error));
   note_failure(entry, outcome == unavailable ? failed : outcome, std::move(why), now);

@@ -26,6 +26,8 @@ struct SinkEvidence {
   rule::SinkOptions options{};
   /// Whether no correction can reach the record any more.
   std::function<bool(const mqtt::Message&)> is_orphan{};
+  /// See rule::Corrections::with_fallbacks().
+  std::function<mqtt::MessagePtr(const mqtt::MessagePtr&)> with_fallbacks = std::identity();
   bool dead_letters_full = false;  ///< failing records stay in their lanes, and are retried
 
   std::uint64_t clock = 0;

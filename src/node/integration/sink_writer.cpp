@@ -8,10 +8,21 @@
 
 namespace meshmq::node {
 
+namespace {
+
+constexpr Duration running_write_wait = std::chrono::seconds(30);
+/// Shorter, because the change may be what ends a write that hangs.
+constexpr Duration running_write_wait_after_change = std::chrono::seconds(10);
+
+}  // namespace
+
 SinkWriter::SinkWriter(SinkContext& context, std::string id) : context_(context) {
   status_.id = std::move(id);
   evidence_.is_orphan = [this](const mqtt::Message& record) {
     return context_.corrections.is_orphan(status_.id, record);
+  };
+  evidence_.with_fallbacks = [this](const mqtt::MessagePtr& record) {
+    return context_.corrections.with_fallbacks(status_.id, record);
   };
 }
 
@@ -20,29 +31,33 @@ void SinkWriter::run(const rule::Resource* resource, Now now) {
       resource_->config == resource->config)
     return;
   if (resource != nullptr) {
-    // The change may be what ends a write that hangs.
-    const Duration wait = std::chrono::seconds(resource_ && !unreachable_ ? 5 : 0);
     resource_ = *resource;
-    return reopen_within(wait, now);
+    return reopen_within(running_write_wait_after_change, now);
   }
-  if (std::exchange(resource_, std::nullopt)) context_.port->close(status_.id);
+  if (std::exchange(resource_, std::nullopt)) {
+    // A lane that has left is written by another node, which may need the bridge's client ID.
+    const bool has_lanes =
+        std::ranges::any_of(lanes_, [](const auto& lane) { return !lane.second.given_up; });
+    reopen_within(has_lanes ? running_write_wait : Duration(0), now);
+  }
   for (auto it = lanes_.begin(); it != lanes_.end();) give_up((it++)->first);
 }
 
 void SinkWriter::restart(Now now) {
-  reopen_within(std::chrono::seconds(30), now);
+  if (is_running()) reopen_within(running_write_wait, now);
 }
 
 void SinkWriter::reopen_within(Duration wait, Now now) {
   reopen_by_ = std::min(reopen_by_.value_or(TimePoint::max()), now.mono + wait);
   reopen_if_due(now);
+  if (reopen_by_) context_.port->drain(status_.id);
 }
 
 void SinkWriter::reopen_if_due(Now now) {
   const auto is_writing = [](const auto& lane) { return lane.second.triage.is_writing(); };
   if (!reopen_by_ || (now.mono < *reopen_by_ && std::ranges::any_of(lanes_, is_writing))) return;
   reopen_by_.reset();
-  if (!resource_) return;
+  if (!resource_) return context_.port->close(status_.id);
   connected_ = unreachable_ = false;
   context_.port->open(*resource_);
   paused_until_ = now.mono;

@@ -36,7 +36,7 @@ class SinkWriter {
   SinkWriter(const SinkWriter&) = delete;
   SinkWriter& operator=(const SinkWriter&) = delete;
 
-  /// Connects to this resource, or disconnects and gives its batches back.
+  /// Connects to this resource, or disconnects and gives its batches back. Both wait as restart() does.
   void run(const rule::Resource* resource, Now now);
   void set_options(const rule::SinkOptions& options) { evidence_.options = options; }
   void set_dead_letters_full(bool full);
@@ -68,6 +68,7 @@ class SinkWriter {
     bool given_up = false;
   };
 
+  /// Without a resource, it only closes.
   void reopen_within(Duration wait, Now now);
   void reopen_if_due(Now now);
   void advance(const std::string& name, Lane& lane, Now now);

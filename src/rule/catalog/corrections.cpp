@@ -135,6 +135,19 @@ void Corrections::apply(std::string_view resource, std::vector<mqtt::MessagePtr>
   }
 }
 
+mqtt::MessagePtr Corrections::with_fallbacks(std::string_view resource, const mqtt::MessagePtr& message) {
+  const RecordNotes notes = RecordNotes::of(*message);
+  if (notes.revision.size() < 2 * fingerprint_bytes || !record_.decode(*message) || !record_.columns.empty())
+    return message;
+  const CompiledAction* action = successor(resource, notes.revision);
+  if (action == nullptr || action->fallbacks.empty()) return message;
+  // A fallback must not take the record for good with only a part of its columns.
+  const auto restored = action->values->restore(notes.values, message->payload());
+  if (!restored || !restored->complete) return message;
+  const mqtt::MessagePtr rendered = render_again(*action, *message, notes);
+  return rendered ? rendered : message;
+}
+
 bool Corrections::is_orphan(std::string_view resource, const mqtt::Message& message) {
   if (!record_.decode(message)) return true;
   const std::string_view revision = RecordNotes::of(message).revision;

@@ -49,6 +49,8 @@ class Corrections {
   mqtt::MessagePtr apply(std::string_view resource, const mqtt::MessagePtr& message);
   /// The same for a batch, in which a run of current records costs one lookup.
   void apply(std::string_view resource, std::vector<mqtt::MessagePtr>& messages);
+  /// If its action has been given fallbacks since it was queued, the record with the columns that they need.
+  mqtt::MessagePtr with_fallbacks(std::string_view resource, const mqtt::MessagePtr& message);
   /// Whether no action is left that could correct it.
   bool is_orphan(std::string_view resource, const mqtt::Message& message);
 

@@ -155,7 +155,7 @@ class Redis(Recovery, SceneTest):
     kind = servers.Redis
 
     def test_a_busy_server_is_awaited(self):
-        self.sink(request_timeout="1s", pool_size=1)
+        self.sink(request_timeout="1s", pool_size=2)
         self.device.publish(GOOD, "first", qos=1)
         wait_figure(self.node, "written", 1)
         with self.server.frozen():
