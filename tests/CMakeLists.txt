@@ -108,6 +108,7 @@ meshmq_e2e_test(access/security_keys_backends)
 meshmq_e2e_test(access/security_keys_cluster)
 meshmq_e2e_test(access/security_keys_logins)
 meshmq_e2e_test(access/session_rights)
+meshmq_e2e_test(access/sso)
 meshmq_e2e_test(access/tls_tickets threads)
 meshmq_e2e_test(access/unreadable_paths)
 
@@ -130,6 +131,7 @@ meshmq_e2e_test(browser/dashboard_policy)
 meshmq_e2e_test(browser/dashboard_queues)
 meshmq_e2e_test(browser/dashboard_refusals)
 meshmq_e2e_test(browser/dashboard_rules)
+meshmq_e2e_test(browser/dashboard_sso)
 meshmq_e2e_test(browser/dashboard_tasks)
 meshmq_e2e_test(browser/dashboard_tree)
 meshmq_e2e_test(browser/dashboard_usability)
@@ -266,7 +268,7 @@ set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200
 # The walk through every page is the longest test, and Chromium alone keeps a core busy.
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl e2e.dashboard_operating e2e.dashboard_queues
-                     e2e.dashboard_policy
+                     e2e.dashboard_policy e2e.dashboard_sso
                      e2e.dashboard_tasks e2e.dashboard_tree e2e.dashboard_refusals e2e.dashboard_usability
                      PROPERTIES PROCESSORS 2)
 

@@ -56,11 +56,15 @@ function address(target: string, query?: Query): URL {
   return url;
 }
 
-export async function raw(
-  method: string,
-  target: string,
-  options: { query?: Query; body?: unknown; token?: string } = {},
-): Promise<Response> {
+interface Options {
+  query?: Query;
+  body?: unknown;
+  token?: string;
+  /** Only single sign-on uses one. */
+  cookies?: boolean;
+}
+
+export async function raw(method: string, target: string, options: Options = {}): Promise<Response> {
   const token = options.token ?? session()?.token;
   const headers: Record<string, string> = {};
   if (token) headers.Authorization = `Bearer ${token}`;
@@ -69,7 +73,7 @@ export async function raw(
     method,
     headers,
     body: options.body === undefined ? null : JSON.stringify(options.body),
-    credentials: "omit",
+    credentials: options.cookies ? "same-origin" : "omit",
     cache: "no-store",
   }).catch((error: Error) => {
     throw new ApiError(error.message, 0, -1);
@@ -81,7 +85,7 @@ export async function raw(
 export async function call<T = undefined>(
   method: string,
   target: string,
-  options: { query?: Query; body?: unknown; token?: string } = {},
+  options: Options = {},
 ): Promise<Answer<T>> {
   const response = await raw(method, target, options);
   const text = await response.text();
@@ -91,11 +95,7 @@ export async function call<T = undefined>(
 }
 
 /** The same below /api/v5, whose responses have no envelope. */
-export async function callV5<T = null>(
-  method: string,
-  target: string,
-  options: { query?: Query; body?: unknown } = {},
-): Promise<T> {
+export async function callV5<T = null>(method: string, target: string, options: Options = {}): Promise<T> {
   const response = await raw(method, `../v5/${target}`, options);
   const text = await response.text();
   if (!response.ok) throw refusal(response, text);

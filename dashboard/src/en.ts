@@ -89,6 +89,12 @@ export const en = {
   "login.changeHelp": "You must change the default password before you can use the dashboard.",
   "login.wrong": "Incorrect username or password.",
   "login.over": "Your login has expired. Log in again to continue where you left off.",
+  "login.sso": "Log in with single sign-on",
+  "login.ssoDenied": "Your account has no access to this dashboard.",
+  "login.ssoInvalid": "This login has expired or was started in another browser. Try again.",
+  "login.ssoFailed":
+    "The identity provider is unavailable or misconfigured; see the node's log. Local users can still log in.",
+  "login.ssoOverloaded": "Too many logins are waiting for the identity provider. Try again shortly.",
   "login.new": "New password",
   "login.repeat": "Confirm password",
   "login.current": "Current password",

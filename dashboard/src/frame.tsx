@@ -104,7 +104,7 @@ function Account() {
           </Button>
         </Menu.Target>
         <Menu.Dropdown>
-          <Menu.Item onClick={() => setChanging(true)}>{t("login.change")}</Menu.Item>
+          {!session?.sso && <Menu.Item onClick={() => setChanging(true)}>{t("login.change")}</Menu.Item>}
           <Menu.Item onClick={() => void logOut()}>{t("login.logout")}</Menu.Item>
         </Menu.Dropdown>
       </Menu>

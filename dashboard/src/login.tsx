@@ -9,6 +9,7 @@ import { Note } from "./parts/basics";
 import { ChangePassword } from "./parts/change_password";
 import { FieldsForm, type Values } from "./parts/fields_form";
 import { useLoginOver } from "./session";
+import { SingleSignOn } from "./sso";
 
 /** Of the API. */
 const WRONG_PASSWORD = 103;
@@ -60,6 +61,7 @@ export function Login() {
             ]}
           />
         )}
+        {!known && <SingleSignOn />}
       </div>
     </main>
   );

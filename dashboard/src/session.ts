@@ -9,6 +9,8 @@ export interface Session {
   role: Role;
   /** Milliseconds since 1970. */
   until: number;
+  /** The user is an identity provider's, and has no local account. */
+  sso?: boolean;
 }
 
 const KEY = "meshmq.session";
@@ -69,6 +71,11 @@ export function onSession(listener: () => void): () => void {
 
 export function useSession(): Session | null {
   return useSyncExternalStore(onSession, session);
+}
+
+export function useLocalUsername(): string | undefined {
+  const login = useSession();
+  return login?.sso ? undefined : login?.username;
 }
 
 /** Pages offer a viewer nothing that the node would refuse. The node decides all the same. */

@@ -353,6 +353,22 @@ export const zhSettings: Record<string, string> = {
   "Initial password of the default dashboard user; the password `public` must be changed at first login":
     "默认管理员的密码；若为 `public`，则登录后只能先修改密码",
   "Lifetime of a dashboard login token": "登录的有效时间",
+  "Offer dashboard login through an OpenID Connect provider": "允许通过 OpenID Connect 身份提供方登录控制台",
+  "Issuer URL of the OpenID provider; HTTPS is required except on loopback":
+    "OpenID 身份提供方的 Issuer URL；除回环地址外必须使用 HTTPS",
+  "Client ID of the dashboard at the OpenID provider": "控制台在 OpenID 身份提供方的客户端 ID",
+  "Client secret of the dashboard at the OpenID provider; unset for a public client":
+    "控制台在 OpenID 身份提供方的客户端密钥；公共客户端无需设置",
+  "Comma-separated scopes to request from the OpenID provider; openid is always included":
+    "向 OpenID 身份提供方请求的 scope，以逗号分隔；始终包含 openid",
+  "Template over an OpenID user's claims for the name in the dashboard and the audit log":
+    "基于 OpenID 用户声明的模板，生成控制台和审计日志中显示的名称",
+  "Expression over an OpenID user's claims that gives administrator or viewer; any other result refuses the login":
+    "基于 OpenID 用户声明的表达式，结果为 administrator 或 viewer；其他结果将拒绝登录",
+  "URL at which browsers open the dashboard; the OpenID redirect URI is this URL followed by /api/v5/sso/oidc/callback":
+    "浏览器访问控制台的 URL；OpenID 重定向 URI 为该 URL 加上 /api/v5/sso/oidc/callback",
+  "PEM file with the CA certificates for verifying the OpenID provider; if unset, the system's":
+    "用于验证 OpenID 身份提供方的 CA 证书 PEM 文件；未设置时使用系统证书",
   "Maximum number of rows per page in API responses": "列表每页的最大行数",
   "Maximum size of an imported file; in a MeshMQ export, of each entry":
     "导入文件的最大字节数；对于 MeshMQ 导出文件，指每个条目的最大字节数",

@@ -12,7 +12,7 @@ import { type Field, FieldsForm, PASSWORD_MIN, type Values } from "../parts/fiel
 import { useList } from "../parts/list";
 import { RoleSelect, useAdministrators } from "../parts/roles";
 import { DataTable } from "../parts/table";
-import { useSession, useViewer } from "../session";
+import { useLocalUsername, useViewer } from "../session";
 import type { Application } from "../types";
 import { UserImport } from "./user_import";
 
@@ -95,7 +95,7 @@ function Admins() {
   const t = useText();
   const keys = [["users"]];
   const { act } = useAct(keys);
-  const me = useSession()?.username;
+  const me = useLocalUsername();
   const found = useAdministrators();
   return (
     <Section

@@ -5,7 +5,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useEffect } from "react";
 import { get } from "../api";
 import { useText } from "../i18n";
-import { setSession, useSession, useViewer } from "../session";
+import { setSession, useLocalUsername, useSession, useViewer } from "../session";
 import type { Administrator, Role } from "../types";
 
 const ROLES: Role[] = ["administrator", "viewer"];
@@ -35,8 +35,9 @@ export function RoleSelect({
 /** The users of the dashboard. The login takes its role from the list: somebody may have changed it. */
 export function useAdministrators() {
   const session = useSession();
+  const me = useLocalUsername();
   const found = useQuery({ queryKey: ["users"], queryFn: () => get<Administrator[]>("users") });
-  const role = found.data?.data.find((user) => user.username === session?.username)?.role;
+  const role = found.data?.data.find((user) => user.username === me)?.role;
   useEffect(() => {
     if (session && role && role !== session.role) setSession({ ...session, role });
   }, [session, role]);

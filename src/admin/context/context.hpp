@@ -5,6 +5,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "admin/context/audit.hpp"
 #include "admin/context/configuration.hpp"
 #include "admin/context/host.hpp"
+#include "admin/context/sso_counters.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "cluster/contract/verify_report.hpp"
@@ -131,6 +133,8 @@ class Context {
   Defaults defaults{};
   /// Kept current by the owner.
   exhook::Status hook_servers{};
+  /// Set once single sign-on has been enabled.
+  std::optional<SsoCounters> sso_logins{};
 
   /// nullptr if not set.
   Configuration* configuration = nullptr;

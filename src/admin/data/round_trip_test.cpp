@@ -199,9 +199,9 @@ class BackedUpNode final : public testing::ContextTest {
   Random random_;
 };
 
-// Not exported: delayed messages, traces, topic metrics, login tokens, keys of mock salts, pins
-// and Sparkplug births.
-static_assert(cluster::shared_tables.size() == 14 + 7, "add the new table to the export and to BackedUpNode");
+// Not exported: delayed messages, traces, topic metrics, login tokens, keys of mock salts, pins,
+// the tokens and keys of single sign-on, and Sparkplug births.
+static_assert(cluster::shared_tables.size() == 14 + 9, "add the new table to the export and to BackedUpNode");
 
 TEST(BackupRoundTrip, EveryTableComesBackEqual) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {

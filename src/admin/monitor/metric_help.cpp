@@ -97,6 +97,13 @@ constexpr MetricHelp counter_texts[] = {
     {"sparkplug.births.received", "Sparkplug NBIRTH and DBIRTH messages that this node has read"},
     {"sparkplug.metrics.unresolved", "Sparkplug metrics whose name or integer type no birth declares"},
     {"sparkplug.rebirths.requested", "Rebirth requests sent to Sparkplug edge nodes"},
+    {"sso.logins.denied", "Single sign-ons of users who have no role, or whom the provider refused"},
+    {"sso.logins.failed",
+     "Single sign-ons for which the provider was unreachable or gave an unusable response"},
+    {"sso.logins.invalid", "Single sign-on requests that were expired, repeated, or from another browser"},
+    {"sso.logins.overloaded",
+     "Single sign-on requests refused because too many were waiting for the provider"},
+    {"sso.logins.succeeded", "Single sign-ons that ended with a login token"},
     {"subscriptions.exclusive.lost",
      "Exclusive subscriptions revoked because another client held them first"},
 };

@@ -148,6 +148,14 @@ void add_sparkplug_counters(const node::SparkplugCounters& counted, Counters& co
   counters.emplace_back("sparkplug.rebirths.requested", counted.rebirth_requests);
 }
 
+void add_sso_counters(const SsoCounters& counted, Counters& counters) {
+  counters.emplace_back("sso.logins.denied", counted.denied);
+  counters.emplace_back("sso.logins.failed", counted.failed);
+  counters.emplace_back("sso.logins.invalid", counted.invalid);
+  counters.emplace_back("sso.logins.overloaded", counted.overloaded);
+  counters.emplace_back("sso.logins.succeeded", counted.succeeded);
+}
+
 }  // namespace
 
 Counters metrics_of(const std::vector<node::QueryReply>& replies) {
@@ -177,6 +185,7 @@ Counters metrics_of(Context& context, const std::vector<node::QueryReply>& repli
   }
   for (auto& counter : hook_counters(context.hook_servers)) counters.push_back(std::move(counter));
   add_sparkplug_counters(integration_of(context).sparkplug_counters(), counters);
+  if (context.sso_logins) add_sso_counters(*context.sso_logins, counters);
   add_web_hook_counters(integration_of(context), counters);
   return counters;
 }

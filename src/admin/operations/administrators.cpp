@@ -102,6 +102,7 @@ void log_in(Context& context, const std::string& username, const std::string& pa
 
 void log_out(Context& context, std::string_view token, Now now) {
   login_tokens(context).revoke(token, now);
+  context.control.access().accounts().sso_tokens().revoke(token, now);
 }
 
 std::optional<node::LoginRow> find_login(Context& context, std::string_view token, Now now) {

@@ -143,6 +143,21 @@ struct HttpListener {
   tls::Options tls{};  ///< of .https
 };
 
+/// dashboard.sso.oidc.*
+struct Oidc {
+  bool on = false;
+  std::string issuer{};
+  std::string client_id{};
+  std::string secret{};
+  std::string scopes{};
+  std::string name_var{};
+  std::string role_expr{};
+  std::string dashboard_addr{};
+  std::string cacertfile{};
+
+  friend bool operator==(const Oidc&, const Oidc&) = default;
+};
+
 /// management.*, dashboard.*, prometheus.*
 struct Management {
   HttpListener dashboard;
@@ -157,6 +172,7 @@ struct Management {
   std::string default_user;
   std::string default_password;
   Duration token_lifetime{};
+  Oidc oidc{};
   std::size_t rows_max = 0;
   std::size_t body_bytes_max = 0;
   std::size_t import_bytes_max = 0;

@@ -53,6 +53,10 @@ std::string hash_scheme(Translator& t, const Place& algorithm);
 
 bool is_harmless_later_key(const Place& place);
 
+// ---- sso.cpp
+
+void translate_sso(Translator& t, const Place& sso);
+
 // ---- tls.cpp
 
 /// The options of a server, below `prefix`. Returns false if they rely on the example certificate of EMQX.

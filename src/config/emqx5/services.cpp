@@ -55,10 +55,7 @@ void translate_dashboard(Translator& t, const Place& dashboard) {
   t.accept(dashboard["bootstrap_users_file"]);
   t.copy(t.root["api_key.bootstrap_file"].or_else(dashboard["bootstrap_users_file"]),
          "management.bootstrap_apps_file");
-  for (const Place& provider : dashboard["sso"].items()) {
-    if (t.flag(provider["enable"], false)) t.omit(provider, "single sign-on is not supported");
-    t.accept(provider);
-  }
+  translate_sso(t, dashboard["sso"]);
   t.ignore(dashboard, "sample_interval=10s cors=false swagger_support=true i18n_lang=en");
 }
 

@@ -15,6 +15,10 @@ template <auto Field>
 void set_management(Target& t, const Value& v) {
   assign(t.config.management.*Field, v);
 }
+template <auto Field>
+void set_oidc(Target& t, const Value& v) {
+  assign(t.config.management.oidc.*Field, v);
+}
 template <auto Which>
 void address(Target& t, const Value& v) {
   if (v.text == "off") return;
@@ -150,6 +154,32 @@ constexpr Key management_table[] = {
      "Lifetime of a dashboard login token",
      set_management<&Management::token_lifetime>,
      {1000, INT64_MAX}},
+    {"dashboard.sso.oidc.enable", Type::boolean, at_once, "false",
+     "Offer dashboard login through an OpenID Connect provider", set_oidc<&Oidc::on>},
+    {"dashboard.sso.oidc.issuer", Type::text, at_once, "",
+     "Issuer URL of the OpenID provider; HTTPS is required except on loopback", set_oidc<&Oidc::issuer>},
+    {"dashboard.sso.oidc.clientid", Type::text, at_once, "",
+     "Client ID of the dashboard at the OpenID provider", set_oidc<&Oidc::client_id>},
+    secret_key({"dashboard.sso.oidc.secret", Type::text, at_once, "",
+                "Client secret of the dashboard at the OpenID provider; unset for a public client",
+                set_oidc<&Oidc::secret>}),
+    {"dashboard.sso.oidc.scopes", Type::text, at_once, "openid",
+     "Comma-separated scopes to request from the OpenID provider; openid is always included",
+     set_oidc<&Oidc::scopes>},
+    {"dashboard.sso.oidc.name_var", Type::text, at_once, "${sub}",
+     "Template over an OpenID user's claims for the name in the dashboard and the audit log",
+     set_oidc<&Oidc::name_var>},
+    {"dashboard.sso.oidc.role_expr", Type::text, at_once, "",
+     "Expression over an OpenID user's claims that gives administrator or viewer; any other result refuses "
+     "the login",
+     set_oidc<&Oidc::role_expr>},
+    {"dashboard.sso.oidc.dashboard_addr", Type::text, at_once, "",
+     "URL at which browsers open the dashboard; the OpenID redirect URI is this URL followed by "
+     "/api/v5/sso/oidc/callback",
+     set_oidc<&Oidc::dashboard_addr>},
+    {"dashboard.sso.oidc.cacertfile", Type::text, at_once, "",
+     "PEM file with the CA certificates for verifying the OpenID provider; if unset, the system's",
+     set_oidc<&Oidc::cacertfile>},
     {"management.publish_sender",
      Type::word,
      at_once,

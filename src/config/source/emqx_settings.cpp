@@ -128,7 +128,9 @@ class Taking {
   void take(const Setting& setting) {
     if (const std::string_view backend = backend_of_key(setting.key); !backend.empty())
       backends_.insert(backend);
-    if (const Key* key = find_key(setting.key)) return take(*key, setting);
+    // These are of EMQX 5, where they mean something else. Only its translation may enable the login.
+    const bool is_sso = setting.key.starts_with("dashboard.sso.");
+    if (const Key* key = is_sso ? nullptr : find_key(setting.key)) return take(*key, setting);
     const auto foreign = row_of(foreign_keys(), setting.key);
     if (foreign != foreign_keys().end()) return leave_out(*foreign, setting);
     const auto plugin = std::find_if(std::begin(keys_of_plugins), std::end(keys_of_plugins),

@@ -13,7 +13,7 @@
 #include "node/access/access_tables.hpp"
 #include "node/access/api_accounts.hpp"
 #include "node/access/auth_chain.hpp"
-#include "node/access/mock_salt_key.hpp"
+#include "node/access/shared_key.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/ports.hpp"
@@ -32,7 +32,8 @@ class AccessAdmin final : public ControlPart {
         log_(log),
         tables_(shared, writer),
         accounts_(shared, writer),
-        mock_salt_key_(shared, writer, ports.entropy()),
+        mock_salt_key_(SharedTable::mock_salt_keys, shared, writer, ports.entropy()),
+        sso_key_(SharedTable::sso_keys, shared, writer, ports.entropy()),
         chain_(config, new_secret(), [&ports](const AuthChain::Asker& asker, broker::Admission admission) {
           ports.to_worker(asker.first, Admitted{asker.second, std::move(admission)});
         }) {}
@@ -71,7 +72,10 @@ class AccessAdmin final : public ControlPart {
   /// Returns 256 random bits, for a token or key.
   std::string new_secret() { return entropy().bytes(32); }
   Entropy& entropy() { return ports_.entropy(); }
-  MockSaltKey& mock_salt_key() { return mock_salt_key_; }
+  /// A SCRAM salt that differed between nodes or restarts would reveal that its user does not exist.
+  SharedKey& mock_salt_key() { return mock_salt_key_; }
+  /// Lets any node finish a single sign-on that another has started.
+  SharedKey& sso_key() { return sso_key_; }
   /// Bans a flapping client.
   void handle(const ClientFlapping& m, Now now);
   void tick(Now now) override;
@@ -90,7 +94,8 @@ class AccessAdmin final : public ControlPart {
   const Logger log_;
   AccessTables tables_;
   ApiAccounts accounts_;
-  MockSaltKey mock_salt_key_;
+  SharedKey mock_salt_key_;
+  SharedKey sso_key_;
   AuthChain chain_;
   broker::AccessPolicy policy_;
   bool policy_changed_ = false;

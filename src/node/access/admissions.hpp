@@ -58,7 +58,7 @@ class Admissions final : public ControlPart {
   const AccessTables& tables_;
   AuthChain& chain_;
   ControlPorts& ports_;
-  MockSaltKey& mock_salt_key_;
+  SharedKey& mock_salt_key_;
   ConfiguredUsers configured_users_{config_, tables_};
   StoredUsers stored_users_{config_, tables_, ports_, chain_};
   ScramNames scram_names_{tables_};

@@ -83,7 +83,7 @@ std::optional<Administrator> Administrator::decode(std::string_view bytes) {
 }
 
 ApiAccounts::ApiAccounts(SharedTables& shared, SharedWriter& writer)
-    : writer_(writer), tokens_(shared, writer) {
+    : writer_(writer), tokens_(shared, writer), sso_tokens_(shared, writer) {
   for (RoleTable& one : administrators_) shared.add(one.table, one.rows);
   for (RoleTable& one : applications_) {
     shared.add(one.table, one.rows);

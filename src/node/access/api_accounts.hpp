@@ -72,6 +72,7 @@ class ApiAccounts {
   std::vector<std::pair<std::string, Administrator>> administrators() const;
 
   LoginTokens& tokens() { return tokens_; }
+  SsoTokens& sso_tokens() { return sso_tokens_; }
 
  private:
   struct RoleTable {
@@ -89,6 +90,7 @@ class ApiAccounts {
 
   SharedWriter& writer_;
   LoginTokens tokens_;
+  SsoTokens sso_tokens_;
   RoleTable applications_[3] = {{Role::publisher, SharedTable::publisher_applications},
                                 {Role::viewer, SharedTable::viewer_applications},
                                 {Role::administrator, SharedTable::applications}};

@@ -96,6 +96,7 @@ Found find_endpoint(std::string_view method, std::string_view path) {
     std::vector<std::pair<std::string, const Endpoint*>> rows;
     for (const Endpoint* endpoint : all_endpoints()) rows.emplace_back(full_path(*endpoint), endpoint);
     for (const Endpoint* endpoint : v5_endpoints()) rows.emplace_back(full_path(*endpoint), endpoint);
+    for (const Endpoint& endpoint : sso_endpoints()) rows.emplace_back(full_path(endpoint), &endpoint);
     // A literal level is tried before a parameter: ':' comes last.
     std::stable_sort(rows.begin(), rows.end(), [](const auto& a, const auto& b) {
       return std::count(a.first.begin(), a.first.end(), ':') <

@@ -76,6 +76,8 @@ struct Endpoint {
   bool is_metrics = false;                  ///< needs credentials if prometheus.auth is on
   bool open_to_publishers = false;
   bool optional_body = false;  ///< of /api/v5: none counts as `{}`
+  /// Served only while single sign-on is enabled. It accepts any parameter that a provider adds.
+  bool is_sso = false;
 
   bool open_to_viewers() const {
     return credentials == Credentials::needed ? method == "GET" : credentials != Credentials::administrator;
@@ -122,6 +124,8 @@ struct Call {
   std::string_view body_text{};    ///< valid only until the handler returns
   http::BodyStream body_stream{};  ///< replaces a large body; see Endpoint::streams_body
   admin::CallerGone caller_gone{};
+  std::string_view cookies{};  ///< the header; valid only until the handler returns
+  std::string sso_subject{};   ///< identifies a provider's user, whose `who` names no account
 
   /// Empty if it is not given.
   std::string_view get(std::string_view name) const {
@@ -173,6 +177,8 @@ std::span<const Endpoint> resource_endpoints();
 std::vector<const Endpoint*> all_endpoints();
 /// Those below /api/v5 (v5/routes.cpp).
 std::vector<const Endpoint*> v5_endpoints();
+/// Also below /api/v5, but only for browsers, and so not in the OpenAPI document.
+std::span<const Endpoint> sso_endpoints();
 /// What to use instead of a route of /api/v5 that is not served.
 std::string_view v5_alternative(std::string_view path);
 bool is_v5_path(std::string_view path);

@@ -119,7 +119,7 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
   const std::size_t mark = std::min(target.find('?'), target.size());
   const std::string_view path = target.substr(0, mark);
   const Found found = find_endpoint(request.method, path);
-  if (found.endpoint == nullptr) {
+  if (found.endpoint == nullptr || (found.endpoint->is_sso && sso_ == nullptr)) {
     if (is_v5_path(path)) return respond(api_v5_not_implemented(path));
     if (!found.allowed.empty()) return respond(not_allowed(found.allowed));
     return respond(plain(path.starts_with("/api/v4") ? 404 : 400, "Not found."));
@@ -182,6 +182,12 @@ void ApiServer::admit(const http::Request& request, Call call) {
 
 /// False: it has been refused.
 bool ApiServer::admit_token(Call& call) {
+  if (const auto login = sso_ != nullptr ? sso_->find_login(call.token, call.now) : std::nullopt) {
+    call.who = login->name;
+    call.sso_subject = login->subject;
+    call.all_rights = login->is_administrator;
+    return true;
+  }
   const auto session = admin::find_login(context_, call.token, call.now);
   if (!session && call.v5) {
     call.refuse(401, "BAD_TOKEN", "The token is invalid or has expired. Log in again.");
@@ -201,6 +207,7 @@ bool ApiServer::admit_token(Call& call) {
 }
 
 bool ApiServer::logged_in(std::string_view token, Now now) const {
+  if (sso_ != nullptr && sso_->find_login(token, now)) return true;
   const auto session = admin::find_login(context_, token, now);
   return session && !session->must_change_password;
 }
@@ -270,7 +277,9 @@ void ApiServer::run(const http::Request& request, Call call) {
                           [held, respond] { respond(std::move(*held)); });
     };
   }
-  if (call.v5) {
+  if (call.endpoint->is_sso) {
+    call.cookies = request.header("cookie");
+  } else if (call.v5) {
     if (const auto read = read_v5_request(request, call); !read)
       return call.fail(Code::bad_request, read.error().message);
   } else if (request.stream) {

@@ -21,6 +21,7 @@
 #include "rest/monitor/round_trips.hpp"
 #include "rest/monitor/week_history.hpp"
 #include "rest/server/credentials.hpp"
+#include "rest/server/single_sign_on.hpp"
 
 namespace meshmq::rest {
 
@@ -69,6 +70,10 @@ class ApiServer {
   /// Applies new settings. Existing logins keep their expiry times.
   void reconfigure(Settings settings) { settings_ = std::move(settings); }
 
+  /// nullptr: it is disabled.
+  void set_single_sign_on(SingleSignOn* sso) { sso_ = sso; }
+  SingleSignOn* single_sign_on() const { return sso_; }
+
   admin::Context& context() { return context_; }
   const Settings& settings() const { return settings_; }
   RoundTrips& round_trips() { return round_trips_; }
@@ -107,6 +112,7 @@ class ApiServer {
   Settings settings_;
   const Logger log_;
   LoginThrottle guard_;
+  SingleSignOn* sso_ = nullptr;
   RoundTrips round_trips_;
   RateHistory history_;
   CounterRates backend_rates_;

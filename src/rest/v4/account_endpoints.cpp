@@ -61,7 +61,7 @@ void log_out(ApiServer& api, const Call& call) {
 void change_password(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string username(call.get("username"));
-  const bool own = !call.token.empty() && call.who == username;
+  const bool own = !call.token.empty() && call.sso_subject.empty() && call.who == username;
   if (!own && !call.all_rights) return call.forbid();
   const std::string old_password = body.needed("old_pwd");
   const std::string new_password = body.needed("new_pwd");

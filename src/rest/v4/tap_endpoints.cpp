@@ -124,8 +124,11 @@ void read_tap(ApiServer& api, const Call& call) {
     return call.fail(Code::bad_parameter,
                      fmt::format("the tap ID is longer than {} bytes", tap_id_bytes_max));
   // Each account has its own IDs, so nobody can drain another's tap.
-  const std::string id = fmt::format("{} {}:{}{}", call.token.empty() ? "key" : "user", call.who.size(),
-                                     call.who, call.get("id"));
+  const bool is_local = call.sso_subject.empty();
+  const std::string_view local_kind = call.token.empty() ? "key" : "user";
+  const std::string& account = is_local ? call.who : call.sso_subject;
+  const std::string id =
+      fmt::format("{} {}:{}{}", is_local ? local_kind : "oidc", account.size(), account, call.get("id"));
   const std::string role = call.all_rights ? "administrator" : "viewer";
   api.ask_all({"tap", {{"id", id}, {"topic", filter}, {"per", per}, {"role", role}}}, call.now,
               [&api, call](Gathered gathered) { answer_tap_batches(api, call, std::move(gathered)); });

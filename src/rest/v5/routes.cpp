@@ -47,6 +47,7 @@ constexpr std::pair<std::string_view, std::string_view> v5_alternatives[] = {
     {"/mqtt/delayed", "/api/v4/delayed"},
     {"/mqtt/retainer", "/api/v4/retained"},
     {"/prometheus", "/api/v5/prometheus/stats or /metrics"},
+    {"/sso", "/api/v4/configs for the keys dashboard.sso.oidc.*"},
     {"/trace", "/api/v4/trace"},
     {"/users", "/api/v4/users"},
 };

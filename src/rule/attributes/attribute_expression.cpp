@@ -39,7 +39,9 @@ class AttributeEvaluation {
       case Kind::literal:
         return term.value.view();
       case Kind::variable: {
-        const Value& found = variables_.at_path(term.value.text());
+        // The name of a claim may be a URL, with dots.
+        const Value* whole = variables_.find(term.value.text());
+        const Value& found = whole != nullptr ? *whole : variables_.at_path(term.value.text());
         return found.is_missing() ? Outcome() : found.view();
       }
       case Kind::coalesce:
@@ -94,7 +96,10 @@ class AttributeEvaluation {
 }  // namespace
 
 Result<AttributeExpression> AttributeExpression::parse(std::string_view text) {
-  auto root = parse_attribute_term(text);
+  return from_root(parse_attribute_term(text, AttributeScope::client));
+}
+
+Result<AttributeExpression> AttributeExpression::from_root(Result<AttributeTerm> root) {
   if (!root) return tl::unexpected(root.error());
   return AttributeExpression(std::make_shared<const AttributeTerm>(*std::move(root)));
 }
@@ -105,9 +110,11 @@ Result<std::string> AttributeExpression::evaluate(const Value& variables,
 }
 
 Result<AttributeExpression> AttributeExpression::parse_precondition(std::string_view text) {
-  auto root = parse_attribute_term(text, /*is_precondition=*/true);
-  if (!root) return tl::unexpected(root.error());
-  return AttributeExpression(std::make_shared<const AttributeTerm>(*std::move(root)));
+  return from_root(parse_attribute_term(text, AttributeScope::precondition));
+}
+
+Result<AttributeExpression> AttributeExpression::parse_with_any_variables(std::string_view text) {
+  return from_root(parse_attribute_term(text, AttributeScope::any));
 }
 
 }  // namespace meshmq::rule

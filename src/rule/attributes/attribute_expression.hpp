@@ -20,11 +20,14 @@ class AttributeExpression {
   static Result<AttributeExpression> parse(std::string_view text);
   /// The same for a precondition, which has `listener` and `client_attrs.NAME`, but no user properties.
   static Result<AttributeExpression> parse_precondition(std::string_view text);
+  /// The same with variables of any name, such as the claims of a token.
+  static Result<AttributeExpression> parse_with_any_variables(std::string_view text);
 
   /// `variables` is an object. Errc::not_found: the expression needs one that the client lacks.
   Result<std::string> evaluate(const Value& variables, const Environment& environment) const;
 
  private:
+  static Result<AttributeExpression> from_root(Result<AttributeTerm> root);
   explicit AttributeExpression(std::shared_ptr<const AttributeTerm> root) : root_(std::move(root)) {}
 
   std::shared_ptr<const AttributeTerm> root_;

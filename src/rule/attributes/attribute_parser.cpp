@@ -19,8 +19,7 @@ constexpr std::string_view client_variable_names[] = {
 
 class AttributeParser {
  public:
-  AttributeParser(std::string_view text, bool is_precondition)
-      : is_precondition_(is_precondition), rest_(text) {}
+  AttributeParser(std::string_view text, AttributeScope scope) : scope_(scope), rest_(text) {}
 
   Result<AttributeTerm> parse() {
     auto root = term(0);
@@ -70,13 +69,14 @@ class AttributeParser {
   }
 
   Result<AttributeTerm> variable(std::string_view name) const {
-    const std::string_view family = is_precondition_ ? "client_attrs." : "user_property.";
-    if (name.starts_with(family) || (is_precondition_ && name == "listener") ||
-        std::ranges::count(client_variable_names, name) > 0)
+    const bool is_precondition = scope_ == AttributeScope::precondition;
+    const std::string_view family = is_precondition ? "client_attrs." : "user_property.";
+    if (scope_ == AttributeScope::any || name.starts_with(family) ||
+        (is_precondition && name == "listener") || std::ranges::count(client_variable_names, name) > 0)
       return AttributeTerm{.kind = Kind::variable, .value = name};
     return fail(Errc::invalid_argument, fmt::format("unknown variable {}; expected {}{} or {}NAME", name,
                                                     fmt::join(client_variable_names, ", "),
-                                                    is_precondition_ ? ", listener" : "", family));
+                                                    is_precondition ? ", listener" : "", family));
   }
 
   static Result<AttributeTerm> call(std::string_view name, AttributeTerm result) {
@@ -114,14 +114,14 @@ class AttributeParser {
                                                : fmt::format("expected {} before `{:.20}`", what, rest_));
   }
 
-  const bool is_precondition_;
+  const AttributeScope scope_;
   std::string_view rest_;
 };
 
 }  // namespace
 
-Result<AttributeTerm> parse_attribute_term(std::string_view text, bool is_precondition) {
-  return AttributeParser(text, is_precondition).parse();
+Result<AttributeTerm> parse_attribute_term(std::string_view text, AttributeScope scope) {
+  return AttributeParser(text, scope).parse();
 }
 
 }  // namespace meshmq::rule

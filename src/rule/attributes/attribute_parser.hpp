@@ -21,6 +21,9 @@ struct AttributeTerm {
   std::shared_ptr<const Regex> regex{};  ///< of a call with a literal pattern
 };
 
-Result<AttributeTerm> parse_attribute_term(std::string_view text, bool is_precondition = false);
+/// Which variables an expression may use.
+enum class AttributeScope : std::uint8_t { client, precondition, any };
+
+Result<AttributeTerm> parse_attribute_term(std::string_view text, AttributeScope scope);
 
 }  // namespace meshmq::rule

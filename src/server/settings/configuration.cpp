@@ -21,6 +21,7 @@
 #include "server/settings/component_settings.hpp"
 #include "server/settings/listener_setup.hpp"
 #include "server/settings/locked_kv_store.hpp"
+#include "server/sso/oidc_settings.hpp"
 
 namespace meshmq::server {
 
@@ -70,6 +71,16 @@ void warn_of_open_events(config::Loaded& loaded, const broker::AclRulesPtr& rule
                     "readers, then add {{deny, all, pubsub, [\"$events/#\"]}}.",
                     key, name));
   }
+}
+
+void check_single_sign_on(config::Loaded& loaded) {
+  if (!loaded.config.management.oidc.on) return;
+  const auto settings = OidcSettings::read(loaded.config.management.oidc);
+  if (!settings) return loaded.errors.push_back(settings.error().message);
+  if (const auto read = settings->check_certificates(); !read) loaded.errors.push_back(read.error().message);
+  if (!is_private_channel(settings->dashboard))
+    loaded.warnings.emplace_back(
+        "dashboard.sso.oidc.dashboard_addr: without HTTPS, login tokens can be read on the network");
 }
 
 void check_named_files(config::Loaded& loaded) {
@@ -157,6 +168,7 @@ std::string with_origin(const std::string& error, const config::Merged& merged,
 
 void check_files(config::Loaded& loaded) {
   check_named_files(loaded);
+  check_single_sign_on(loaded);
   for (std::string& error : loaded.errors) error = with_origin(error, loaded.merged, loaded.config);
 }
 

@@ -110,6 +110,11 @@ config::Values pin_skipped_rules(const Advice& row, const EarlierData& data) {
   return pins;
 }
 
+config::Values pin_skipped_sso(const Advice& row, const EarlierData& data) {
+  if (std::ranges::count(data.translated, "dashboard.sso.oidc.issuer", &config::Setting::key) == 0) return {};
+  return {{std::string(row.key), std::string(row.value)}};
+}
+
 constexpr Advice advice_rows[] = {
     {.key = "mqtt.client_attrs_language",
      .value = "sql",
@@ -160,6 +165,11 @@ constexpr Advice advice_rows[] = {
      .otherwise = "a rule of an EMQX 5 configuration that the earlier release skipped begins to run",
      .pinned_up_to = version_0_3,
      .pins = pin_skipped_rules},
+    {.key = "dashboard.sso.oidc.enable",
+     .value = "false",
+     .otherwise = "the users of the OIDC provider in an EMQX 5 configuration can log in to the dashboard",
+     .pinned_up_to = version_0_3,
+     .pins = pin_skipped_sso},
     {.key = "exhook.rule_and_bridge_messages",
      .value = "on",
      .otherwise = "hook servers do not see the messages of rules and bridges",

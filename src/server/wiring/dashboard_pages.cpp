@@ -49,6 +49,8 @@ std::optional<http::Response> DashboardPages::answer(const http::Request& reques
   const std::string_view path = std::string_view(request.target).substr(0, request.target.find('?'));
   if (is_of_api(path)) return std::nullopt;
   if (on_) {
+    if (path == "/login_methods.json")
+      return http::Response{.body = fmt::format(R"({{"oidc":{}}})", offers_sso_)};
     if (auto file = files_.answer(request)) return file;
   }
   if (path == "/") {

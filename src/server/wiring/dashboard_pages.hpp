@@ -19,9 +19,12 @@ class DashboardPages {
   /// Serves the dashboard's files. `/` always gets a response, which without files describes the API. Other
   /// browser paths, such as bookmarks, lead to the page of that name. Returns nothing for an API request.
   std::optional<http::Response> answer(const http::Request& request);
+  /// Whether the login page shows its button.
+  void offer_single_sign_on(bool offered) { offers_sso_ = offered; }
 
  private:
   const bool on_;
+  bool offers_sso_ = false;
   http::Files files_;
 };
 

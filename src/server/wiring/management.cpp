@@ -39,6 +39,9 @@ std::vector<std::string> hosts_of(const config::Config& config) {
   std::replace(more.begin(), more.end(), ',', ' ');
   std::istringstream words(more);
   for (std::string host; words >> host;) hosts.push_back(host);
+  if (const config::Oidc& oidc = config.management.oidc; oidc.on) {
+    if (const auto dashboard = http::Url::parse(oidc.dashboard_addr)) hosts.push_back(dashboard->host);
+  }
   return hosts;
 }
 
@@ -102,12 +105,28 @@ void Management::attach(admin::Context& context, Event event) {
   context.defaults = defaults_of(config_);
   api_ = std::make_unique<rest::ApiServer>(context, settings_of(config_), log_);
   feed_ = std::make_unique<rest::Feed>(*api_, net::read_clock);
+  configure_sso(config_.management.oidc);
 }
 
 void Management::reconfigure(const config::Config& config) {
   api_->context().defaults = defaults_of(config);
   api_->reconfigure(settings_of(config));
   http_.post([this, hosts = api_->settings().hosts] { hosts_ = hosts; });
+  configure_sso(config.management.oidc);
+}
+
+void Management::configure_sso(const config::Oidc& keys) {
+  if (sso_ ? sso_->settings().keys == keys : !keys.on) return;
+  std::unique_ptr<OidcLogin> next;
+  if (auto settings = OidcSettings::read(keys); keys.on && settings) {
+    next = std::make_unique<OidcLogin>(io_, *api_, std::move(*settings), event_, log_);
+  } else if (keys.on) {
+    log_.error("Single sign-on is disabled: {}", settings.error().message);
+  }
+  if (sso_) event_([&] { sso_->retire(next ? next->settings().hash : "", net::read_clock()); });
+  sso_ = std::move(next);
+  api_->set_single_sign_on(sso_.get());
+  http_.post([this, offered = sso_ != nullptr] { pages_.offer_single_sign_on(offered); });
 }
 
 admin::Defaults Management::defaults_of(const config::Config& config) const {
@@ -277,6 +296,8 @@ void Management::stop() {
   history_timer_.cancel();
   history_file_.reset();
   for (HttpListener& entry_point : http_listeners_) entry_point.server.reset();
+  if (sso_) api_->set_single_sign_on(nullptr);
+  sso_.reset();
   http_.stop();
   responses_.stop();
 }

@@ -19,6 +19,7 @@
 #include "net/tls/tls_listener.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/feed.hpp"
+#include "server/sso/oidc_login.hpp"
 #include "server/wiring/dashboard_pages.hpp"
 #include "server/wiring/history_file.hpp"
 #include "server/wiring/work_pool.hpp"
@@ -73,6 +74,7 @@ class Management {
   admin::Defaults defaults_of(const config::Config& config) const;
   /// Reads the secret file, or creates it.
   Result<void> read_secret(const std::function<void(const std::string&)>& say);
+  void configure_sso(const config::Oidc& keys);
   void add_http_listener(std::string_view name, const config::HttpListener& listener, bool tls);
   Result<void> open(HttpListener& entry_point);
   Result<void> read_certificates(HttpListener& entry_point);
@@ -95,6 +97,7 @@ class Management {
   std::vector<std::string> hosts_;  ///< the HTTP thread's copy of rest::Settings::hosts
   std::unique_ptr<rest::ApiServer> api_;
   std::unique_ptr<rest::Feed> feed_;
+  std::unique_ptr<OidcLogin> sso_;
   boost::asio::steady_timer feed_timer_;
   std::unique_ptr<HistoryFile> history_file_;
   bool feeding_ = false;

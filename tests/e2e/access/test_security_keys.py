@@ -58,6 +58,8 @@ NO_EFFECT_ON_RIGHTS = [
     "migration.{emqx_multi_tenancy,implied_tls_listeners}",
     # Needs a precondition, and is tested in test_changed_backends.py.
     "zone.*.auth_alias",
+    # These need an identity provider, and are tested in test_sso.py.
+    "dashboard.sso.oidc.{secret,cacertfile}",
     # Only raises an alarm.
     "os_mon.certificate_warning",
 ]

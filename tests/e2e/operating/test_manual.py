@@ -101,6 +101,7 @@ class Reference(SceneTest):
         reference = (ROOT / "docs/reference/metrics.md").read_text().replace("<backend>", "http")
         listed = {name for row in re.findall(r"^\| `(meshmq_\S+)` \|", reference, re.MULTILINE) for name in expand(row)}
         listed = {name for name in listed if "<server>" not in name}  # see rules/test_exhook*.py
+        listed = {name for name in listed if "_sso_" not in name}  # see access/test_sso.py
         self.assertEqual(sorted(served - listed), [], "missing in docs/reference/metrics.md")
         self.assertEqual(sorted(listed - served), [], "in docs/reference/metrics.md, but not served")
 

@@ -29,6 +29,7 @@ PROOFS = {
     "check_internal_topics": "pins test_topics_of_the_api",
     "ignore_forwards_of": "pins test_forwards",
     "rule.ID.enable": "pins test_skipped_rules",
+    "sso.oidc.enable": "sso test_an_upgrade",
     "max_mqueue_len": "remedies test_queue_length",
     "handover_wait": "departures test_a_leave_without_a_handover",
     "Repeat it": "departures test_a_leave_fails_until",

@@ -1,20 +1,20 @@
-#include "node/access/mock_salt_key.hpp"
+#include "node/access/shared_key.hpp"
 
 #include "base/bytes.hpp"
 
 namespace meshmq::node {
 
-MockSaltKey::MockSaltKey(SharedTables& shared, SharedWriter& writer, Entropy& entropy)
-    : writer_(writer), entropy_(entropy) {
-  shared.add(SharedTable::mock_salt_keys, rows_);
+SharedKey::SharedKey(SharedTable table, SharedTables& shared, SharedWriter& writer, Entropy& entropy)
+    : table_(table), writer_(writer), entropy_(entropy) {
+  shared.add(table_, rows_);
 }
 
-std::string MockSaltKey::get(Now now) {
+std::string SharedKey::get(Now now) {
   constexpr std::size_t key_bytes = 32;
   if (rows_.size() == 0) {
     std::string created_at;
     ByteWriter(created_at).u64(static_cast<std::uint64_t>(now.wall));
-    writer_.write(SharedTable::mock_salt_keys, rows_, created_at, entropy_.bytes(key_bytes), now);
+    writer_.write(table_, rows_, created_at, entropy_.bytes(key_bytes), now);
   }
   std::string oldest;
   rows_.for_each_live([&](std::string_view, std::string_view key) {

@@ -1,5 +1,5 @@
 #pragma once
-// The key behind the SCRAM salts of unknown users (docs/wire/access-v1.md).
+// A random key that is the same on all nodes and after a restart (docs/wire/access-v1.md).
 
 #include <string>
 
@@ -11,16 +11,16 @@
 
 namespace meshmq::node {
 
-/// A salt that differed between nodes or restarts would reveal that its user does not exist, so the key is
-/// stored and replicated. If several nodes have made one, the oldest applies. Thread rule: one owner.
-class MockSaltKey {
+/// If several nodes have made one, the oldest applies. Thread rule: one owner.
+class SharedKey {
  public:
-  MockSaltKey(SharedTables& shared, SharedWriter& writer, Entropy& entropy);
+  SharedKey(SharedTable table, SharedTables& shared, SharedWriter& writer, Entropy& entropy);
 
   /// Makes the key if there is none.
   std::string get(Now now);
 
  private:
+  const SharedTable table_;
   SharedWriter& writer_;
   Entropy& entropy_;
   LwwRows rows_;
