@@ -99,6 +99,8 @@ meshmq_e2e_test(access/client_attributes)
 meshmq_e2e_test(access/cluster_policy)
 meshmq_e2e_test(access/databases threads)
 meshmq_e2e_test(access/databases_by_name)
+meshmq_e2e_test(access/dynsec threads)
+meshmq_e2e_test(access/dynsec_compare)
 meshmq_e2e_test(access/http_semantics)
 meshmq_e2e_test(access/mock_salts)
 meshmq_e2e_test(access/revocation threads)
@@ -125,6 +127,7 @@ meshmq_e2e_test(api/roles)
 meshmq_e2e_test(api/taps)
 
 meshmq_e2e_test(browser/dashboard_acl)
+meshmq_e2e_test(browser/dashboard_dynsec)
 meshmq_e2e_test(browser/dashboard_names)
 meshmq_e2e_test(browser/dashboard_operating)
 meshmq_e2e_test(browser/dashboard_policy)
@@ -182,6 +185,7 @@ meshmq_e2e_test(migration/emqx5_meanings)
 meshmq_e2e_test(migration/emqx5_samples)
 meshmq_e2e_test(migration/emqx_import)
 meshmq_e2e_test(migration/migration)
+meshmq_e2e_test(migration/go_auth)
 meshmq_e2e_test(migration/mosquitto)
 meshmq_e2e_test(migration/mosquitto_compare)
 meshmq_e2e_test(migration/mosquitto_topics)
@@ -268,7 +272,7 @@ set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200
 # The walk through every page is the longest test, and Chromium alone keeps a core busy.
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl e2e.dashboard_operating e2e.dashboard_queues
-                     e2e.dashboard_policy e2e.dashboard_sso
+                     e2e.dashboard_policy e2e.dashboard_sso e2e.dashboard_dynsec
                      e2e.dashboard_tasks e2e.dashboard_tree e2e.dashboard_refusals e2e.dashboard_usability
                      PROPERTIES PROCESSORS 2)
 

@@ -1,5 +1,6 @@
 import { enDrops } from "./en_drops";
 import { enParams } from "./en_params";
+import { enDynsec } from "./en_dynsec";
 import { enPolicy } from "./en_policy";
 import { enQueues } from "./en_queues";
 import { enTap } from "./en_tap";
@@ -622,6 +623,7 @@ export const en = {
 
   ...enDrops,
   ...enParams,
+  ...enDynsec,
   ...enPolicy,
   ...enQueues,
   ...enTap,

@@ -2,6 +2,7 @@ import type { en } from "./en";
 
 import { zhDrops } from "./zh_drops";
 import { zhParams } from "./zh_params";
+import { zhDynsec } from "./zh_dynsec";
 import { zhPolicy } from "./zh_policy";
 import { zhQueues } from "./zh_queues";
 import { zhTap } from "./zh_tap";
@@ -607,6 +608,7 @@ export const zh: Record<keyof typeof en, string> = {
 
   ...zhDrops,
   ...zhParams,
+  ...zhDynsec,
   ...zhPolicy,
   ...zhQueues,
   ...zhTap,

@@ -8,17 +8,27 @@
 #include "access/database_backend.hpp"
 #include "broker/acl/acl_source.hpp"
 #include "config/schema/numbered_backends.hpp"
+#include "node/dynsec/dynamic_security.hpp"
 
 namespace meshmq::access {
 
 MakeBackend make_jwt_backend;
 MakeBackend make_http_backend;
+MakeBackend make_files_backend;
+
+namespace {
+
+Result<std::unique_ptr<node::AuthBackend>> make_dynsec_backend(const BackendContext& context) {
+  return context.dynsec == nullptr ? nullptr : context.dynsec->make_backend();
+}
+
+}  // namespace
 
 Result<std::vector<BackendSlot>> backend_slots(const config::Access& options) {
   const BackendSlot kinds[] = {
-      {"jwt", make_jwt_backend},     {"http", make_http_backend},   {"pgsql", make_pgsql_backend},
-      {"mysql", make_mysql_backend}, {"redis", make_redis_backend}, {"ldap", make_ldap_backend},
-      {"mongo", make_mongo_backend},
+      {"dynsec", make_dynsec_backend}, {"jwt", make_jwt_backend},     {"http", make_http_backend},
+      {"pgsql", make_pgsql_backend},   {"mysql", make_mysql_backend}, {"redis", make_redis_backend},
+      {"ldap", make_ldap_backend},     {"mongo", make_mongo_backend}, {"files", make_files_backend},
   };
   std::vector<BackendSlot> slots;
   for (const BackendSlot& kind : kinds) {

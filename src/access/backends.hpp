@@ -16,6 +16,10 @@ namespace boost::asio {
 class io_context;
 }
 
+namespace meshmq::node {
+class DynamicSecurity;
+}
+
 namespace meshmq::access {
 
 /// What a backend is made from; it may keep a copy.
@@ -26,6 +30,7 @@ struct BackendContext {
   /// a destructor. The next ask() may come from within this call.
   std::function<void(node::AuthQuestionId, node::AuthAnswer)> answer;
   Logger log;
+  node::DynamicSecurity* dynsec = nullptr;  ///< nullptr: the settings are only checked
 };
 
 /// A backend, or nullptr if the settings do not ask for it. An error ends the start of the node.

@@ -51,7 +51,8 @@ class DatabaseBackend final : public node::AuthBackend {
                             .parallel = options_.pool,
                             .timeout = options_.timeout + head_start,
                             .takes_missing_values = true,
-                            .needs_password = reads_by_name(context_.settings)};
+                            .needs_password = reads_by_name(context_.settings),
+                            .cannot_veto = reads_go_auth_rows(context_.settings)};
     for (const auto& [about, lookup] : lookups_) traits.questions.emplace(about, lookup.question);
     return traits;
   }

@@ -7,6 +7,8 @@
 
 #include <fmt/ranges.h>
 #include "access/backends.hpp"
+#include "access/go_auth/http.hpp"
+#include "access/go_auth/rules.hpp"
 #include "access/http_answer.hpp"
 #include "access/http_exchange.hpp"
 #include "http/client.hpp"
@@ -14,6 +16,10 @@
 namespace meshmq::access {
 
 namespace {
+
+bool has_go_auth_format(const BackendSettings& settings) {
+  return settings.text("response_format").starts_with(go_auth::format_prefix);
+}
 
 class HttpBackend final : public node::AuthBackend {
  public:
@@ -39,10 +45,12 @@ class HttpBackend final : public node::AuthBackend {
     node::AuthTraits own{.name = settings.name(),
                          .parallel = static_cast<std::size_t>(settings.number("pool_size")),
                          .timeout = settings.duration("timeout"),
-                         .takes_missing_values = true};
+                         .takes_missing_values = true,
+                         .cannot_veto = of_go_auth_};
     std::set<std::string> servers;
     for (const auto& [about, question] : questions_) {
       own.questions[about] = question.described();
+      if (of_go_auth_) own.questions[about].placeholders += go_auth::request_placeholders(about);
       servers.insert(settings.describe_server(question.server().authority(), question.server().tls));
     }
     own.server = fmt::format("{}", fmt::join(servers, "; "));
@@ -50,8 +58,14 @@ class HttpBackend final : public node::AuthBackend {
   }
 
   std::optional<node::AuthAnswer> ask(node::AuthQuestionId id, const node::AuthQuestion& question) override {
+    if (auto answer = of_go_auth_ ? go_auth::answer_unasked(question) : std::nullopt) return answer;
     auto filled = questions_.at(question.about).fill(question);
     if (!filled) return node::AuthAnswer::provoked_error(filled.error().message);
+    if (of_go_auth_) {
+      open_[id] = client_.send(filled->url, std::move(filled->request),
+                               std::bind_front(&HttpBackend::go_auth_answered, this, id, question));
+      return std::nullopt;
+    }
     const auto answered = [this, id, about = question.about](const Result<http::Response>& response) {
       open_.erase(id);
       context_.answer(id, response ? read_http_answer(about, *response, format_)
@@ -66,6 +80,22 @@ class HttpBackend final : public node::AuthBackend {
   }
 
  private:
+  void go_auth_answered(node::AuthQuestionId id, node::AuthQuestion question,
+                        const Result<http::Response>& response) {
+    open_.erase(id);
+    if (!response) return context_.answer(id, node::AuthAnswer::failed(response.error().message));
+    std::optional answer =
+        go_auth::read_response(question.about, *response, context_.settings.text("response_format"));
+    // A delivery cannot wait for the service, so the right to receive is requested for the whole filter.
+    if (answer->decision == node::AuthAnswer::Decision::allow &&
+        question.about == node::AuthQuestion::About::topic &&
+        question.action == broker::AclAction::subscribe) {
+      question.action = broker::AclAction::receive;
+      answer = ask(id, question);
+    }
+    if (answer) context_.answer(id, *std::move(answer));
+  }
+
   static http::ClientOptions with_limits(http::ClientOptions options, const BackendSettings& settings) {
     // The chain enforces the timeout, and counts it as such.
     options.timeout = settings.duration("timeout") + std::chrono::seconds(1);
@@ -78,6 +108,7 @@ class HttpBackend final : public node::AuthBackend {
   const Questions questions_;
   const ResponseFormat format_ =
       context_.settings.text("response_format") == "result" ? ResponseFormat::result : ResponseFormat::status;
+  const bool of_go_auth_ = has_go_auth_format(context_.settings);
   http::Client client_;
   std::map<node::AuthQuestionId, http::Cancel> open_;
 };
@@ -87,7 +118,9 @@ class HttpBackend final : public node::AuthBackend {
 Result<std::unique_ptr<node::AuthBackend>> make_http_backend(const BackendContext& context) {
   using About = node::AuthQuestion::About;
   const std::pair<About, std::string> names[] = {
-      {About::connect, "auth_req"}, {About::superuser, "super_req"}, {About::topic, "acl_req"}};
+      {About::connect, "auth_req"},
+      {has_go_auth_format(context.settings) ? About::rules : About::superuser, "super_req"},
+      {About::topic, "acl_req"}};
   HttpBackend::Questions questions;
   for (const auto& [about, name] : names) {
     if (!context.settings.has(name + ".url")) continue;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 
+#include "access/go_auth/http.hpp"
 #include "access/http_answer.hpp"
 #include "access/json_rights.hpp"
 #include "base/json.hpp"
@@ -85,7 +86,12 @@ std::optional<std::string> header_text(const std::string& value) {
 
 Result<HttpQuestion> HttpQuestion::read(const BackendSettings& settings, const std::string& name) {
   HttpQuestion question;
-  question.posts_ = settings.text(name + ".method") != "get";
+  const std::string method = settings.text(name + ".method");
+  question.method_ = method == "get" ? "GET" : method == "put" ? "PUT" : "POST";
+  question.of_go_auth_ = settings.text("response_format").starts_with(go_auth::format_prefix);
+  question.posts_ = method != "get" || question.of_go_auth_;
+  if (question.of_go_auth_ && settings.has(name + ".body"))
+    return settings.wrong(name + ".body", "the formats of go-auth have fixed bodies");
   for (const auto step : {&HttpQuestion::read_url, &HttpQuestion::read_headers, &HttpQuestion::read_params}) {
     if (const auto done = (question.*step)(settings, name); !done) return tl::unexpected(done.error());
   }
@@ -129,6 +135,7 @@ Result<void> HttpQuestion::read_headers(const BackendSettings& settings, const s
 }
 
 Result<void> HttpQuestion::read_params(const BackendSettings& settings, const std::string& name) {
+  if (of_go_auth_) return {};
   if (!settings.has(name + ".body")) {
     for (const std::string& pair : split_list(settings.text(name + ".params"))) {
       const std::size_t sign = pair.find('=');
@@ -155,7 +162,7 @@ Result<void> HttpQuestion::read_params(const BackendSettings& settings, const st
 node::AuthTemplate HttpQuestion::described() const {
   const std::string shown =
       target_.empty() ? shown_address(address_) : address_.origin() + target_.substr(0, target_.find('?'));
-  node::AuthTemplate asked{(posts_ ? "POST " : "GET ") + shown, {}};
+  node::AuthTemplate asked{method_ + ' ' + shown, {}};
   const auto note = [&](std::string_view text, std::string_view short_letters) {
     node::replace_placeholders(text, http_letters, short_letters, [&](const topic::Token& token) {
       if (asked.placeholders.find(token.letter) == std::string::npos) asked.placeholders += token.letter;
@@ -183,6 +190,7 @@ Result<http::Url> HttpQuestion::fill_url(const AuthQuestion& question) const {
 }
 
 std::string HttpQuestion::fill_params(const AuthQuestion& question) const {
+  if (of_go_auth_) return go_auth::request_body(question, as_json_);
   if (body_ && as_json_) return filled_object(*body_, question).text();
   std::vector<std::pair<std::string, Json>> members;
   std::string form;
@@ -202,7 +210,7 @@ std::string HttpQuestion::fill_params(const AuthQuestion& question) const {
 Result<HttpQuestion::Filled> HttpQuestion::fill(const AuthQuestion& question) const {
   auto address = fill_url(question);
   if (!address) return tl::unexpected(address.error());
-  Filled made{*std::move(address), {posts_ ? "POST" : "GET", {}, {}, {}, {}}};
+  Filled made{*std::move(address), {method_, {}, {}, {}, {}}};
   for (const auto& [name, written] : headers_) {
     auto value = fill_template(written, question, header_text);
     if (!value)

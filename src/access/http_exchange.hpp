@@ -38,7 +38,9 @@ class HttpQuestion {
 
   http::Url address_;
   std::string target_;  ///< path and query, if they have placeholders
-  bool posts_ = true;
+  std::string method_;
+  bool of_go_auth_ = false;
+  bool posts_ = true;  ///< the parameters go in the body
   bool as_json_ = false;
   http::Headers headers_;
   std::optional<boost::json::object> body_;

@@ -5,6 +5,7 @@
 #include "access/database_backend.hpp"
 #include "access/database_rows.hpp"
 #include "access/exact_names.hpp"
+#include "access/go_auth/sql.hpp"
 #include "access/named_rows.hpp"
 #include "node/access/auth_placeholders.hpp"
 
@@ -140,6 +141,35 @@ node::AuthAnswer sql_user_answer(const std::string& scheme, const db::Rows& rows
   return password_answer(scheme, rows.front());
 }
 
+Result<std::unique_ptr<node::AuthBackend>> make_go_auth_backend(const BackendContext& context,
+                                                                const SqlDialect& dialect,
+                                                                db::Options options) {
+  const BackendSettings& settings = context.settings;
+  const auto hasher = read_go_auth_hasher(settings);
+  if (!hasher) return db::error_of(hasher);
+  Lookups lookups;
+  if (const std::string text = settings.text("auth_query"); !text.empty()) {
+    const ReadRows read = std::bind_front(go_auth::user_answer, *hasher);
+    const auto run = [text, read](db::Connection& connection, const node::AuthQuestion& question) {
+      return connection.run({.text = text, .arguments = {question.username}}).map(read);
+    };
+    Lookup& login = lookups[node::AuthQuestion::About::connect] = {{text, "u"}, "u", run};
+    const std::string named =
+        go_auth::with_named_parameter(text, fmt::format(fmt::runtime(dialect.parameter), 1));
+    if (settings.flag("exact_names"))
+      login.run =
+          ExactUserLookup{dialect.name, parse_statement(named, dialect),
+                          parse_statement(with_exact_conditions(named, dialect.same_bytes), dialect), read};
+  }
+  const std::string super_query = settings.text("super_query");
+  const std::string acl_query = settings.text("acl_query");
+  if (const std::string shown = acl_query.empty() ? super_query : acl_query; !shown.empty())
+    lookups[node::AuthQuestion::About::rules] = {
+        {shown, "uc"}, "", std::bind_front(go_auth::query_rules, super_query, acl_query)};
+  if (lookups.empty()) return settings.wrong("auth_query", "required unless acl_query is set");
+  return make_database_backend(context, std::move(options), std::move(lookups));
+}
+
 Result<std::unique_ptr<node::AuthBackend>> make_sql_backend(const BackendContext& context,
                                                             const SqlDialect& dialect) {
   using About = node::AuthQuestion::About;
@@ -148,6 +178,7 @@ Result<std::unique_ptr<node::AuthBackend>> make_sql_backend(const BackendContext
   auto options = read_database_options(settings, dialect.name, dialect.port);
   if (!options) return db::error_of(options);
   if (options->database.empty()) return settings.wrong("database", "needed");
+  if (reads_go_auth_rows(settings)) return make_go_auth_backend(context, dialect, *std::move(options));
   for (const std::string_view key : {"auth_query", "super_query", "acl_query"}) {
     if (parse_statement(settings.text(key), dialect).text.find("${") != std::string::npos)
       return settings.wrong(key,

@@ -62,6 +62,7 @@ class LocalNode final : public Router,
   void ask(AdmissionToken, AdmissionRequest) override {}
   void ask_more(AdmissionToken, std::string) override {}
   void withdraw(AdmissionToken) override {}
+  void run_commands(PublishToken, SecurityCommands) override {}
   void flapping(FlappingClient) override {}
   bool claim(SessionToken, std::string_view, bool) override { return true; }
   void unclaim(SessionToken) override {}

@@ -237,6 +237,8 @@ void Clients::review(std::string_view client_id, Review judge, Now now) {
                .peername = session.peername.str(),
                .zone = static_cast<std::uint16_t>(world_.zones.index_of(*channel.zone))});
     if (reason == ReasonCode::success) return;
+    // The will was authorized by the rights that have just changed.
+    if (reason == ReasonCode::administrative_action) life_.drop_will(*channel.session);
     closing_.close(channel, CloseReason::not_authorized, reason, at, {},
                    reason == ReasonCode::banned ? "it has been banned" : "its user was deleted or changed");
   };

@@ -175,10 +175,12 @@ bool Explaining::passes_filter(Session& session, std::string_view topic, Now now
   if (!session.view || !session.view->filter) return true;
   topic.remove_prefix(session.view->hidden(topic));
   if (session.view->filter->allows(session, topic)) return true;
-  std::string why = "the rules of its last connection, acl_filter_delivery";
+  std::string why = "the rules of its last connection";
+  if (session.zone->acl_filter_delivery) why += ", acl_filter_delivery";
   if (session.online) {
-    const Access::Explanation acl =
-        world_.access.explain(*world_.channels.find(session.conn), AclAction::subscribe, topic, {}, now);
+    Channel& channel = *world_.channels.find(session.conn);
+    const auto action = world_.access.may_receive(channel, topic) ? AclAction::subscribe : AclAction::receive;
+    const Access::Explanation acl = world_.access.explain(channel, action, topic, {}, now);
     why = acl.allowed ? "its username is not authenticated" : acl.why;
   }
   add("access", false, fmt::format("it may not receive '{}' ({})", topic, why));

@@ -107,6 +107,7 @@ class Control {
   Alarms& alarms() { return managed_.alarms; }
   /// Requests to other nodes, and answers to theirs.
   PeerCalls& calls() { return managed_.calls; }
+  DynamicSecurity& dynsec() { return managed_.dynsec; }
   Evacuation& evacuation() { return managed_.evacuation; }
   Integration& integration() { return managed_.integration; }
   QueueControl& queues() { return managed_.queues; }

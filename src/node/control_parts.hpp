@@ -19,6 +19,7 @@
 #include "node/contract/ports.hpp"
 #include "node/control_stats.hpp"
 #include "node/discovery_driver.hpp"
+#include "node/dynsec/dynamic_security.hpp"
 #include "node/eviction_alarm.hpp"
 #include "node/forwarding/first_meetings.hpp"
 #include "node/integration/integration_part.hpp"
@@ -68,8 +69,8 @@ struct ControlParts {
   /// In the order of the calls. Also used to dispatch the workers' messages.
   auto all() {
     return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, surplus_limit,
-                    store_limit, integration, opening, access, admissions, settings, watches, sessions,
-                    subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
+                    store_limit, integration, opening, access, dynsec, admissions, settings, watches,
+                    sessions, subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
                     upkeep, succession, leave, disk_fence, pause, queues, invariants);
   }
@@ -78,7 +79,7 @@ struct ControlParts {
     return {access,      alarms,   calls,           evacuation,
             listing,     messages, operator_writes, settings,
             submissions, watches,  profiles,        integration.managed(),
-            jobs,        queues};
+            jobs,        queues,   dynsec};
   }
   ControlStats stats() const;
   std::string_view check() const;
@@ -114,6 +115,7 @@ struct ControlParts {
   SharedSettings settings;
   OperatorWrites operator_writes;
   AccessAdmin access;
+  DynamicSecurity dynsec{access, tables, writer, ports};
   Admissions admissions;
   Watches watches;
   Wills wills;

@@ -15,6 +15,7 @@
 
 namespace meshmq::node {
 
+class DynamicSecurity;
 class Integration;
 class QueueControl;
 
@@ -33,6 +34,7 @@ struct ManagedParts {
   Integration& integration;
   Jobs& jobs;
   QueueControl& queues;
+  DynamicSecurity& dynsec;
 };
 
 }  // namespace meshmq::node

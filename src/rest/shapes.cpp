@@ -7,6 +7,7 @@
 #include "rest/contract/schema.hpp"
 #include "rest/openapi/built_in_shapes.hpp"
 #include "rest/openapi/chain_shapes.hpp"
+#include "rest/openapi/dynsec_shapes.hpp"
 #include "rest/openapi/history_shapes.hpp"
 #include "rest/openapi/live_shapes.hpp"
 #include "rest/openapi/refusal_shapes.hpp"
@@ -487,6 +488,13 @@ constexpr Shape table[] = {
     {"DeliveryExplanation", "Whether a client would receive a message, and why", delivery_explanation},
     {"Discarded", "The result of discarding a backlog", rule_shapes::discarded},
     {"Discovery", "The state of node discovery", discovery},
+    {"Dynsec", "The state of dynamic security", dynsec_state},
+    {"DynsecAcl", "An ACL of a role", dynsec_acl},
+    {"DynsecClient", "A client of dynamic security", dynsec_client},
+    {"DynsecDefaults", "The default access of dynamic security", dynsec_defaults},
+    {"DynsecGroup", "A group of dynamic security", dynsec_group},
+    {"DynsecLink", "A role or a group, with its priority", dynsec_link},
+    {"DynsecRole", "A role of dynamic security", dynsec_role},
     {"Endpoint", "An API endpoint", endpoint},
     {"ExplainDelivery", "A hypothetical message to explain", explain_delivery},
     {"ExplainStep", "One check in a delivery explanation", explain_step},

@@ -2,7 +2,7 @@
 
 import { useDebouncedValue } from "@mantine/hooks";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { type Answer, get, type Query } from "../api";
+import { type Answer, callV5, get, type Query } from "../api";
 import { useHistoryState } from "./history_state";
 import type { Paging } from "./table";
 
@@ -15,6 +15,7 @@ export interface List<Row> {
   setFilter: (name: string, value: string | null) => void;
 }
 
+/** A `target` that begins with `meshmq/` is below /api/v5. */
 export function useList<Row>(key: string, target: string, initial: Record<string, string> = {}): List<Row> {
   const [filters, setFilters] = useHistoryState(`${key}.filters`, initial);
   const [page, setPage] = useHistoryState(`${key}.page`, 1);
@@ -23,7 +24,7 @@ export function useList<Row>(key: string, target: string, initial: Record<string
   const query: Query = { ...settled, _page: page, _limit: limit };
   const found = useQuery({
     queryKey: [key, target, query],
-    queryFn: () => get<Row[]>(target, query),
+    queryFn: () => target.startsWith("meshmq/") ? callV5<Answer<Row[]>>("GET", target, { query: { ...settled, page, limit } }) : get<Row[]>(target, query),
     placeholderData: keepPreviousData,
   });
   return {

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "admin/commands/command.hpp"
-#include "admin/commands/when_committed.hpp"
 #include "admin/context/listing.hpp"
+#include "admin/context/when_committed.hpp"
 #include "base/text.hpp"
 
 namespace meshmq::admin {

@@ -14,7 +14,9 @@
 #include "admin/data/backup.hpp"
 #include "admin/data/queue_data.hpp"
 #include "admin/data/rule_data.hpp"
+#include "admin/dynsec/file.hpp"
 #include "node/access/access_admin.hpp"
+#include "node/dynsec/dynamic_security.hpp"
 #include "sasl/base64.hpp"
 #include "topic/system_topic.hpp"
 
@@ -199,6 +201,9 @@ Cursor<ExportText> export_document(Context& context, Now now) {
   layout.member("publisher_apps", applications(context, node::Role::publisher));
   layout.member("viewer_users", administrators(context, node::Role::viewer));
   lay_out_client_access(layout, tables);
+  if (context.control.dynsec().table().is_initialized())
+    layout.list("dynsec", {exported(dynsec::scan_for_export(context.control.dynsec().directory()),
+                                    dynsec::export_row)});
   layout.list("retained",
               {exported(only(context.control.messages().retained_store().scan_all(now.wall), of_clients),
                         exported_message)});

@@ -14,10 +14,12 @@
 #include "admin/data/queue_data.hpp"
 #include "admin/data/retained_import.hpp"
 #include "admin/data/rule_data.hpp"
+#include "admin/dynsec/file.hpp"
 #include "admin/operations/acl.hpp"
 #include "admin/operations/api_keys.hpp"
 #include "admin/operations/bans.hpp"
 #include "node/access/access_admin.hpp"
+#include "node/dynsec/dynamic_security.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/password_hash.hpp"
 #include "topic/filter.hpp"
@@ -53,8 +55,9 @@ class Import final : public RowImport {
     if (const auto it = definitions_.find(section); it != definitions_.end())
       return it->value().get_array().push_back(row.value);
     passed_over_ = false;
-    const std::string why =
-        section == "retained" ? retained(row.message) : take(section, ImportRow(row.value));
+    const std::string why = section == "retained" ? retained(row.message)
+                            : section == "dynsec" ? dynsec_entry(row.value)
+                                                  : take(section, ImportRow(row.value));
     Tally& tally = tallies_[section];
     ++tally.rows;
     if (why.empty()) {
@@ -302,6 +305,11 @@ class Import final : public RowImport {
     if (!superusers_.empty())
       report_.remarks.push_back(fmt::format(
           "auth_mnesia: {} superusers were each given an ACL rule that allows #", superusers_.size()));
+  }
+
+  std::string dynsec_entry(const json::value& row) {
+    const auto stored = dynsec::import_row(context_.control.dynsec().table(), row, now_);
+    return stored ? std::string() : stored.error().message;
   }
 
   std::string retained(const mqtt::MessagePtr& message) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "admin/data/user_import.hpp"
+#include "admin/dynsec/file.hpp"
 #include "node/access/api_accounts.hpp"
 
 namespace meshmq::admin {
@@ -20,6 +21,7 @@ struct Bootstrap {
   bool hashed = false;  ///< see UserImport
   ApiKeys api_keys{};
   Bans bans{};
+  dynsec::File security{};  ///< for dynsec::seeding()
 };
 
 /// Lines of `id:secret` or `id:secret:role`. Errors start with the line.

@@ -18,8 +18,10 @@
 #include "admin/data/import_row.hpp"
 #include "admin/data/mosquitto_import.hpp"
 #include "admin/data/tar_archive.hpp"
+#include "admin/dynsec/file.hpp"
 #include "admin/operations/setting_groups.hpp"
 #include "base/text.hpp"
+#include "node/dynsec/dynamic_security.hpp"
 
 namespace meshmq::admin {
 
@@ -167,6 +169,19 @@ bool begins_like_export(std::string_view beginning) {
          (is_encoded && (has("version") || std::ranges::any_of(import_sections, has)));
 }
 
+void import_dynsec(Context& context, dynsec::File file, const Imported& done) {
+  node::DynamicSecurity& security = context.control.dynsec();
+  ImportReport report{.imported = {{"dynsec", file.entities.size()}}, .remarks = file.warnings};
+  if (!security.enabled())
+    report.remarks.emplace_back("dynamic security applies once auth.dynsec.enable is true");
+  const auto write = [&security](const node::dynsec::NamedEntity& one, Now now) {
+    security.table().put(one.kind, one.name, one.entity, now);
+    return one.entity.acls.size() * Budget::bytes_per_unit;
+  };
+  run_writes(context, import_job, writing_each(cursor_over(std::move(file.entities)), write),
+             [done, report] { done(report); });
+}
+
 /// Finds out what a file is. JSON in UTF-8 is checked piece by piece; other known kinds are loaded whole.
 class FileImport : public std::enable_shared_from_this<FileImport> {
  public:
@@ -187,10 +202,19 @@ class FileImport : public std::enable_shared_from_this<FileImport> {
     if (is_own_export(outliner_->outline()) &&
         (complete || file_.size > std::min(bytes_max_, small_file_bytes)))
       return complete;
+    if (complete && outliner_->outline().members.contains(node::dynsec::defaults_setting))
+      return load_dynsec();
     if (complete) return file_.check_size(bytes_max_).map([] { return true; });
     return file_.check_size(bytes_max_)
         .and_then([this] { return file_.read(0, 2 * file_piece_bytes); })
         .and_then([&](const std::string& beginning) { return load(beginning, complete.error()); });
+  }
+
+  Result<bool> load_dynsec() {
+    auto read = file_.read_whole(bytes_max_).and_then(dynsec::read_file);
+    if (!read) return tl::unexpected(read.error());
+    dynsec_ = *std::move(read);
+    return true;
   }
 
   /// For a file that is not JSON in UTF-8, as `json_error` says.
@@ -236,6 +260,7 @@ class FileImport : public std::enable_shared_from_this<FileImport> {
     const Audit::Acting acting(context_.audit, author_);
     if (is_gzip(foreign_) || is_tar(foreign_))
       return import_emqx5(context_, std::move(foreign_), now, done_, overrides_);
+    if (dynsec_) return import_dynsec(context_, *std::move(dynsec_), done_);
     if (!foreign_.empty()) return import_mosquitto(context_, std::move(foreign_), now, done_);
     boost::system::error_code error;
     const json::value overrides = json::parse(overrides_, error);
@@ -257,6 +282,7 @@ class FileImport : public std::enable_shared_from_this<FileImport> {
   const std::size_t bytes_max_ = context_.backups->bytes_max();
   std::optional<JsonOutliner> outliner_{std::in_place, file_, bytes_max_};
   std::string foreign_;  ///< a file of EMQX 5 or mosquitto
+  std::optional<dynsec::File> dynsec_;
 };
 
 }  // namespace

@@ -11,7 +11,9 @@
 #include "admin/data/json_file.hpp"
 #include "admin/data/rule_data.hpp"
 #include "admin/data/user_import.hpp"
+#include "admin/dynsec/file.hpp"
 #include "base/random.hpp"
+#include "node/dynsec/dynamic_security.hpp"
 #include "node/queues/queue_control.hpp"
 
 namespace meshmq::admin {
@@ -42,8 +44,8 @@ class BackedUpNode final : public testing::ContextTest {
   /// Up to `rows_max` random rows in each table.
   void fill(std::size_t rows_max) {
     using Self = BackedUpNode;
-    for (const auto add :
-         {&Self::add_users, &Self::add_acl, &Self::add_ban, &Self::add_accounts, &Self::add_message}) {
+    for (const auto add : {&Self::add_users, &Self::add_acl, &Self::add_ban, &Self::add_accounts,
+                           &Self::add_message, &Self::add_dynsec}) {
       for (auto n = below(rows_max + 1); n > 0; --n) (this->*add)();
     }
     for (auto n = below(4); n > 0; --n) add_queue_and_setting(n);
@@ -96,6 +98,8 @@ class BackedUpNode final : public testing::ContextTest {
     for (const auto kind :
          {rule::DefinitionKind::resource, rule::DefinitionKind::action, rule::DefinitionKind::rule})
       all.push_back(export_definitions(*context_, kind).text());
+    for (const auto& one : all_rows(dynsec::scan_for_export(control_->dynsec().directory())))
+      all.push_back(one.name + one.entity.encode());
     for (const auto& [id, queue] : control_->queues().catalog().all()) {
       for (const auto& [field, value] : broker::fields_of(queue)) all.push_back(field + value);
     }
@@ -185,6 +189,21 @@ class BackedUpNode final : public testing::ContextTest {
     control_->shared_settings().put(fmt::format("mqtt.client_attrs_init.{}.expression", number),
                                     fmt::format("concat([clientid, \"{}\"])", past()), {}, now_);
   }
+  void add_dynsec() {
+    using enum node::dynsec::Kind;
+    node::dynsec::Table& table = control_->dynsec().table();
+    const std::string id = std::to_string(below(1000));
+    const auto priority = static_cast<std::int32_t>(below(4)) - 2;
+    const node::dynsec::Acl acl{static_cast<node::dynsec::AclType>(below(6)), id, priority, below(2) == 0};
+    table.put(role, id, {.text_name = "", .allows_wildcards = below(2) == 0, .acls = {acl}}, now_);
+    table.put(group, id, {.text_description = id, .roles = {{id, priority}}}, now_);
+    table.put(client, id,
+              {.client_id = id,
+               .password_hash = "$argon2id$x",
+               .disabled = below(2) == 0,
+               .groups = {{id, priority}}},
+              now_);
+  }
   void add_definitions() {
     const auto report = restore(fmt::format(R"({{"version":"4.3",
         "resources":[{{"id":"hook","type":"web_hook","description":{0},
@@ -201,7 +220,7 @@ class BackedUpNode final : public testing::ContextTest {
 
 // Not exported: delayed messages, traces, topic metrics, login tokens, keys of mock salts, pins,
 // the tokens and keys of single sign-on, and Sparkplug births.
-static_assert(cluster::shared_tables.size() == 14 + 9, "add the new table to the export and to BackedUpNode");
+static_assert(cluster::shared_tables.size() == 15 + 9, "add the new table to the export and to BackedUpNode");
 
 TEST(BackupRoundTrip, EveryTableComesBackEqual) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {

@@ -7,6 +7,7 @@
 #include "mqtt/properties.hpp"
 #include "mqtt/utf8.hpp"
 #include "node/access/access_admin.hpp"
+#include "topic/control_topic.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/filter.hpp"
 
@@ -52,6 +53,8 @@ Checked<mqtt::MessagePtr> make_message(node::Control& control, const MessageRequ
   if (const auto checked = check_requested_topic(control.access().config().broker, request.topic, now);
       !checked)
     return tl::unexpected(FieldError(checked.error(), "topic"));
+  if (control.access().reserves_control_topics() && topic::is_control(topic::final_topic(request.topic)))
+    return must_be("topic", "outside $CONTROL/, which is reserved for dynamic security");
   if (request.by_publisher_key && topic::final_topic(request.topic).starts_with("$SYS/brokers/"))
     return must_be("topic", "outside $SYS/brokers/ for an API key with the role publisher");
   if (!mqtt::is_valid_utf8(request.publisher.str())) return must_be("clientid", expected_mqtt_text);

@@ -16,6 +16,7 @@ struct AccessPolicy {
   AclRulesPtr everybody{};        ///< the built-in database's rules for `$all`
   AclRulesPtr file{};             ///< acl_file: evaluated last
   bool file_is_built_in = false;  ///< acl_file is not set: `file` yields to acl_nomatch = deny
+  bool reserves_control = false;  ///< dynamic security is in use, so `$CONTROL/...` is not routed
 };
 
 }  // namespace meshmq::broker

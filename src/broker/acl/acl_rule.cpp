@@ -42,8 +42,8 @@ AclTopic AclTopic::from_text(std::string_view text) {
 }
 
 std::string_view AclTopic::unknown_placeholder() const {
-  if (exact || filter.starts_with(message_filter)) return {};
-  return topic::unknown_placeholder(std::string_view(filter).substr(is_of_messages(filter) ? 1 : 0),
+  if (exact || is_verbatim(filter)) return {};
+  return topic::unknown_placeholder(std::string_view(filter).substr(is_marked(filter) ? 1 : 0),
                                     topic::acl_letters, "/", topic::name_letters);
 }
 
@@ -52,9 +52,16 @@ std::string unknown_placeholder_error(const AclTopic& topic) {
          topic::describe_placeholders(topic::acl_letters, topic::name_letters);
 }
 
+bool has_receive_rules(const AclRulesPtr& rules) {
+  return rules &&
+         std::ranges::any_of(*rules, [](const AclRule& rule) { return rule.action == AclAction::receive; });
+}
+
 std::string to_string(const AclRule& rule) {
   std::string text = rule.allow ? "allow" : "deny";
-  if (rule.action != AclAction::pubsub) text += rule.action == AclAction::publish ? " publish" : " subscribe";
+  if (rule.action == AclAction::publish) text += " publish";
+  if (rule.action == AclAction::subscribe) text += " subscribe";
+  if (rule.action == AclAction::receive) text += " receive";
   if (rule.qos != every_qos) text += " qos";
   for (unsigned level = 0; rule.qos != every_qos && level < 3; ++level) {
     if ((rule.qos >> level & 1) != 0) text += ' ' + std::to_string(level);
@@ -63,7 +70,7 @@ std::string to_string(const AclRule& rule) {
   if (rule.everywhere) return text + " everything else";
   for (const AclTopic& topic : rule.topics) {
     text.append(topic.exact ? " eq '" : " '")
-        .append(topic.filter, is_of_messages(topic.filter) ? 1 : 0)
+        .append(topic.filter, is_marked(topic.filter) ? 1 : 0)
         .append("'");
   }
   return text;

@@ -14,7 +14,8 @@
 
 namespace meshmq::broker {
 
-enum class AclAction : std::uint8_t { publish = 1, subscribe = 2, pubsub = 3 };
+/// `receive` is checked for each message. In a list without any such rule, `subscribe` implies it.
+enum class AclAction : std::uint8_t { publish = 1, subscribe = 2, pubsub = 3, receive = 4 };
 
 /// The attributes of a client that rules can match.
 struct AclClient {
@@ -101,6 +102,7 @@ struct AclRule {
   std::uint8_t qos = every_qos;
   std::optional<bool> retain{};  ///< not set: either; has no meaning for SUBSCRIBE
   std::uint32_t row = 0;         ///< 1-based row of a backend's response, for `trace explain`; 0: unknown
+  std::string part{};            ///< where its backend has it, for `trace explain`: `role 'admin'`
 
   /// The final rule of an allowlist.
   static AclRule deny_the_rest() { return {.everywhere = true}; }
@@ -115,5 +117,7 @@ std::string to_string(const AclRule& rule);
 /// Ordered: the first rule that matches client, action and topic decides. Immutable, shared by all workers.
 using AclRules = std::vector<AclRule>;
 using AclRulesPtr = std::shared_ptr<const AclRules>;
+
+bool has_receive_rules(const AclRulesPtr& rules);
 
 }  // namespace meshmq::broker

@@ -66,8 +66,12 @@ bool filters_meet(std::string_view a, std::string_view b) {
   return more_a == more_b || (more_a ? a : b) == "#";
 }
 
-bool messages_take(std::string_view filter, std::string_view topic, bool allow) {
+bool marked_filter_takes(std::string_view filter, std::string_view topic, bool allow) {
+  const char mark = filter.front();
   filter.remove_prefix(1);
+  if (mark == covering_filter) return filter == "+/#" || acl_filter_takes(filter, topic, true);
+  if (mark == any_wildcard) return !allow && topic.find_first_of("+#") != std::string_view::npos;
+  if (mark == text_prefix) return !allow && topic.starts_with(filter);
   // [MQTT-4.7.2-1]
   if (filter.starts_with('$') != topic.starts_with('$')) return false;
   return allow ? acl_filter_takes(filter, topic, true) : filters_meet(filter, topic);
@@ -77,7 +81,7 @@ bool messages_take(std::string_view filter, std::string_view topic, bool allow) 
 /// rule or escape a deny rule.
 std::optional<std::string> filter_for(const AclTopic& where, const AclClient& client, bool allow) {
   if (!has_placeholder(where)) return where.filter;
-  const std::string mark = where.filter.substr(0, is_of_messages(where.filter) ? 1 : 0);
+  const std::string mark = where.filter.substr(0, is_marked(where.filter) ? 1 : 0);
   const std::string_view pattern = std::string_view(where.filter).substr(mark.size());
   std::optional<std::string> filter;
   if (const std::string_view unknown = where.unknown_placeholder(); !unknown.empty()) {
@@ -91,13 +95,19 @@ std::optional<std::string> filter_for(const AclTopic& where, const AclClient& cl
   }
   // `%u/#` does not open $SYS to the user "$SYS".
   if (!filter || (allow && filter->starts_with('$') && topic::starts_with_name(pattern))) return std::nullopt;
+  // An attribute need not be UTF-8, and must not become a mark.
+  if (mark.empty() && is_marked(*filter)) return std::nullopt;
   return mark + *filter;
+}
+
+AclAction action_in(const AclRulesPtr& rules, AclAction action) {
+  return action == AclAction::receive && !has_receive_rules(rules) ? AclAction::subscribe : action;
 }
 
 }  // namespace
 
 bool has_placeholder(const AclTopic& topic) {
-  if (topic.exact || topic.filter.starts_with(message_filter)) return false;
+  if (topic.exact || is_verbatim(topic.filter)) return false;
   return topic.filter.find('%') != std::string::npos || topic.filter.find("${") != std::string::npos;
 }
 
@@ -120,6 +130,8 @@ IntrusivePtr<ClientAcl> ClientAcl::make(std::span<const AclRulesPtr> layers, con
   acl->publish_ = make_side(layers, sources, client, AclAction::publish, otherwise);
   acl->publish_system_ = make_side(layers, sources, client, AclAction::publish, false, Topics::system);
   acl->subscribe_ = make_side(layers, sources, client, AclAction::subscribe, otherwise);
+  if (std::ranges::any_of(layers, has_receive_rules))
+    acl->receive_ = std::make_unique<Side>(make_side(layers, sources, client, AclAction::receive, otherwise));
   return acl;
 }
 
@@ -145,8 +157,9 @@ ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, std::s
   for (std::size_t i = 0; i < layers.size(); ++i) {
     if (!layers[i]) continue;
     const AclSource source = sources.empty() ? no_acl_source : sources[i];
+    const AclAction wanted = action_in(layers[i], action);
     for (const AclRule& rule : *layers[i]) {
-      if (!rule.speaks_of(action) || !rule.who.means(client)) continue;
+      if (!rule.speaks_of(wanted) || !rule.who.means(client)) continue;
       // Judged by the rule as written: after substituting %u, a client's name could spell any topic.
       const bool must_name_it = topics == Topics::system && rule.allow;
       const std::optional<bool> retain = action == AclAction::publish ? rule.retain : std::nullopt;
@@ -166,7 +179,8 @@ ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, std::s
       }
       // Later rules are unreachable.
       side.otherwise = {.allowed = rule.allow, .source = source};
-      drop_idle_entries(side);
+      // names_group() needs the idle ones too.
+      if (action != AclAction::subscribe || !has_receive_rules(layers[i])) drop_idle_entries(side);
       return side;
     }
   }
@@ -187,12 +201,25 @@ bool ClientAcl::Entry::applies_to(AclFlags flags) const {
   return allow ? qos == every_qos : qos != 0;
 }
 
+[[gnu::always_inline]] inline bool ClientAcl::Entry::takes(std::string_view topic) const {
+  if (exact) return filter == topic;
+  return is_marked(filter) ? marked_filter_takes(filter, topic, allow)
+                           : acl_filter_takes(filter, topic, allow);
+}
+
+bool ClientAcl::names_group(std::string_view name) const {
+  return checks_deliveries() && std::ranges::any_of(subscribe_.entries, [&](const Entry& entry) {
+           return std::string_view(entry.filter)
+                      .substr(is_marked(entry.filter) ? 1 : 0)
+                      .starts_with("$share/") &&
+                  entry.takes(name);
+         });
+}
+
 AclDecision ClientAcl::search(const Side& side, std::string_view topic, AclFlags flags) {
   for (const Entry& entry : side.entries) {
-    const bool takes = entry.exact                    ? entry.filter == topic
-                       : is_of_messages(entry.filter) ? messages_take(entry.filter, topic, entry.allow)
-                                                      : acl_filter_takes(entry.filter, topic, entry.allow);
-    if (takes && entry.applies_to(flags)) return {.allowed = entry.allow, .source = entry.source};
+    if (entry.takes(topic) && entry.applies_to(flags))
+      return {.allowed = entry.allow, .source = entry.source};
   }
   return side.otherwise;
 }

@@ -2,6 +2,7 @@
 // One client's permissions, compiled from the rules that apply to it.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -47,8 +48,19 @@ class ClientAcl {
     return topic::is_system(topic) ? search(publish_system_, topic, flags) : may(publish_, topic, flags);
   }
   AclDecision decide_subscribe(std::string_view filter, AclFlags flags) const {
-    return may(subscribe_, filter, flags);
+    const AclDecision decision = may(subscribe_, filter, flags);
+    return receive_at_subscribe_ && decision.allowed ? may(*receive_, filter, flags) : decision;
   }
+  /// Whether each message needs may_receive().
+  bool checks_deliveries() const { return receive_ && !receive_at_subscribe_; }
+  /// For a filter: whether it may receive everything that the filter matches.
+  bool may_receive(std::string_view topic) const {
+    return !checks_deliveries() || may(*receive_, topic, {}).allowed;
+  }
+  /// Checks the right to receive for whole filters instead of messages. Call it before the first decision.
+  void check_receive_at_subscribe() { receive_at_subscribe_ = receive_ != nullptr; }
+  /// Whether a rule of a mosquitto plugin names this `$share/GROUP/FILTER` with its prefix.
+  bool names_group(std::string_view name) const;
   bool may_publish(std::string_view topic, AclFlags flags = {}) const {
     return decide_publish(topic, flags).allowed;
   }
@@ -71,6 +83,7 @@ class ClientAcl {
     AclSource source = no_acl_source;
 
     bool applies_to(AclFlags flags) const;
+    bool takes(std::string_view topic) const;
   };
   /// The entries for one action, up to the first that matches every topic.
   struct Side {
@@ -92,9 +105,11 @@ class ClientAcl {
   static AclDecision search(const Side& side, std::string_view topic, AclFlags flags);
 
   std::uint32_t references_ = 1;
+  bool receive_at_subscribe_ = false;
   Side publish_;
   Side publish_system_{.entries = {}, .otherwise = {.allowed = false}};
   Side subscribe_;
+  std::unique_ptr<Side> receive_;  ///< nullptr: no layer has such rules
 };
 
 using ClientAclPtr = IntrusivePtr<ClientAcl>;

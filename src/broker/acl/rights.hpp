@@ -33,6 +33,7 @@ struct AclLayer {
   std::uint8_t member = 0;  ///< the backend's number in the chain
   AclRulesPtr rules{};
   AnswerOriginPtr origin{};
+  bool cannot_veto = false;  ///< see AuthTraits::cannot_veto
 };
 
 /// A backend's decision on one topic.

@@ -93,6 +93,7 @@ void Access::renew(Channel& channel) {
   channel.acl = cached_auth == nullptr
                     ? make(*channel.zone, client)
                     : make(*channel.zone, client, cached_auth->rights, cached_auth->rights.superuser);
+  if (cached_auth != nullptr && cached_auth->may_overrule_rules()) channel.acl->check_receive_at_subscribe();
   channel.acl_generation = generation_;
 }
 

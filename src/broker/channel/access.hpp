@@ -15,6 +15,7 @@
 #include "broker/channel/channel.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/metrics.hpp"
+#include "topic/control_topic.hpp"
 #include "topic/system_topic.hpp"
 
 namespace meshmq::broker {
@@ -48,6 +49,10 @@ class Access {
   void set_acl(AclSubject whom, std::string_view name, AclRulesPtr rules);
   /// See AccessPolicy::ask.
   bool asks() const { return policy_.ask; }
+  /// Whether no message to this topic may be routed.
+  bool is_reserved(std::string_view topic) const {
+    return policy_.reserves_control && topic::is_control(topic);
+  }
 
   // --- checks for connected clients
   bool may_publish(Channel& channel, std::string_view topic, AclFlags flags) {
@@ -71,6 +76,14 @@ class Access {
   }
   /// For what a session holds from an earlier client: a topic that a backend was not queried about is denied.
   bool may_inherit(Channel& channel, std::string_view filter, mqtt::QoS qos);
+  /// See ClientAcl::may_receive().
+  bool may_receive(Channel& channel, std::string_view topic) {
+    return !channel.auth || !channel.zone->enable_acl || acl_of(channel).may_receive(topic);
+  }
+  /// What the rules for SUBSCRIBE are matched against: `filter`, unless one of them names its `group`.
+  std::string_view subject_of(Channel& channel, std::string_view group, std::string_view filter) {
+    return channel.auth && channel.zone->enable_acl && acl_of(channel).names_group(group) ? group : filter;
+  }
   /// The rules that decide what the client may receive; null if its token has expired.
   ClientAclPtr read_acl(Channel& channel);
   /// The rules that would apply to the client if it had no user name.

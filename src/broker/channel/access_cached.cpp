@@ -21,6 +21,13 @@ bool rules_speak(std::span<const AclRulesPtr> layers, const AclClient& client, A
   return allows(true) == allows(false);
 }
 
+bool rules_allow_entirely(std::span<const AclRulesPtr> layers, const AclClient& client, AclAction action,
+                          std::string_view topic, AclFlags flags) {
+  const ClientAclPtr acl = ClientAcl::make(layers, client, false);
+  if (action == AclAction::publish) return acl->may_publish(topic, flags);
+  return acl->may_subscribe(topic, flags) && acl->may_receive(topic);
+}
+
 AclSource source_of_layer(const AclLayer& layer) {
   if (layer.kind == AclLayer::Kind::given) return no_acl_source;
   return layer.kind == AclLayer::Kind::file ? file_acl_source : layer.member;
@@ -61,11 +68,15 @@ ClientAclPtr Access::make(const Config& zone, const AclClient& client, const Rig
 bool Access::decides_unasked(const CachedAuthorization& cached_auth, const AclClient& client,
                              AclAction action, std::string_view topic, AclFlags flags) const {
   std::vector<AclRulesPtr> before;
+  std::vector<AclRulesPtr> alternatives;
+  bool is_before = true;
   for (const AclLayer& layer : cached_auth.rights.layers) {
-    if (layer.kind == AclLayer::Kind::asked) break;
-    add_rules(layer, client, before);
+    if (layer.kind == AclLayer::Kind::asked && !layer.cannot_veto) break;
+    is_before = is_before && layer.kind != AclLayer::Kind::asked;
+    if (is_before || layer.cannot_veto) add_rules(layer, client, layer.cannot_veto ? alternatives : before);
   }
-  return rules_speak(before, client, action, topic, flags);
+  return rules_speak(before, client, action, topic, flags) ||
+         (!alternatives.empty() && rules_allow_entirely(alternatives, client, action, topic, flags));
 }
 
 void Access::learn(CachedAuthorization& cached_auth, const AclClient& client,
@@ -113,6 +124,7 @@ struct Access::Question {
     for (std::size_t i = 0; rules && i < rules->size(); ++i) {
       const AclRule& rule = (*rules)[i];
       if (!ClientAcl::decides(rule, client, action, topic, flags)) continue;
+      if (!rule.part.empty()) return fmt::format("{} ({}) of {}", rule.part, to_string(rule), owner);
       return fmt::format("{} {} ({}) of {}", rule.row != 0 ? "row" : "rule", rule.row != 0 ? rule.row : i + 1,
                          to_string(rule), owner);
     }
@@ -187,9 +199,10 @@ Access::Explanation Access::explain(Channel& channel, AclAction action, std::str
   const bool by_rules = asks_per_topic(channel) && !authorization_of(channel)->expired &&
                         authorization_of(channel)->find_nearest(action, topic, flags) == nullptr;
   const bool allowed =
-      source.pending || (action != AclAction::publish ? would_subscribe(channel, topic, flags)
-                         : by_rules                   ? acl_of(channel).may_publish(topic, flags)
-                                                      : would_publish(channel, topic, flags));
+      source.pending || (action == AclAction::receive   ? may_receive(channel, topic)
+                         : action != AclAction::publish ? would_subscribe(channel, topic, flags)
+                         : by_rules                     ? acl_of(channel).may_publish(topic, flags)
+                                                        : would_publish(channel, topic, flags));
   if (!source.origin) return {allowed, source.text};
   return {allowed, backend_query_text(source.text, now.mono - source.origin->at, source.origin->question)};
 }

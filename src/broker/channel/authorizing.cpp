@@ -5,6 +5,7 @@
 
 #include "broker/channel/passes.hpp"
 #include "broker/channel/refusal_reasons.hpp"
+#include "broker/channel/subscribe/session_acl.hpp"
 #include "broker/channel/subscribe/subscribing.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/shared_filter.hpp"
@@ -64,7 +65,13 @@ bool Authorizing::holds_back(Channel& channel, mqtt::PacketType type, mqtt::Deco
   const CachedAuthorization* cached_auth = authorization_of(channel);
   const bool publishes = type == mqtt::PacketType::publish;
   if (cached_auth == nullptr || channel.state != ChannelState::connected) return false;
-  if (!publishes && type != mqtt::PacketType::subscribe) return false;
+  if (!publishes && type != mqtt::PacketType::subscribe) {
+    // A client that only receives needs current rules too.
+    if (cached_auth->has_receive_filter &&
+        now.mono >= std::max(cached_auth->rights.fresh_until, cached_auth->retry_at))
+      enqueue(channel, now.mono);
+    return false;
+  }
   if (timekeeping_.ends_expired(channel, now)) return true;
   if (cached_auth->expired) return false;
   const AclAction action = publishes ? AclAction::publish : AclAction::subscribe;
@@ -351,6 +358,7 @@ void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const 
   cached_auth.forget_topics();
   learn(channel, rights.topics);
   channel.acl = {};
+  apply_receive_rules(world_, channel);
   Session& session = *channel.session;
   if (!session.will || world_.access.may_leave_will(channel, session.client_id, session.username,
                                                     cached_auth.will_topic, cached_auth.will_flags))

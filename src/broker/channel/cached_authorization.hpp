@@ -45,7 +45,8 @@ struct CachedAuthorization {
   bool failing = false;                         ///< the last query for rules failed
   bool bypass_cache = false;                    ///< for the next query: see AdmissionRequest::uncached
   bool expired = false;
-  bool outdated = false;  ///< the ACL sources have changed, so `rights` must not decide on a packet
+  bool has_receive_filter = false;  ///< see apply_receive_rules()
+  bool outdated = false;            ///< the ACL sources have changed, so `rights` must not decide on a packet
 
   Topics& topics(AclAction action) { return action == AclAction::publish ? published : subscribed; }
   KnownTopic* find(AclAction action, TopicKey<std::string_view> key) {
@@ -62,6 +63,12 @@ struct CachedAuthorization {
   void forget_topics() {
     published.clear();
     subscribed.clear();
+  }
+  /// Whether a backend that is queried per topic may allow what rules deny. A delivery cannot wait for it.
+  bool may_overrule_rules() const {
+    return std::any_of(rights.layers.begin(), rights.layers.end(), [](const AclLayer& layer) {
+      return layer.kind == AclLayer::Kind::asked && layer.cannot_veto;
+    });
   }
   bool asks_about_topics() const {
     return std::any_of(rights.layers.begin(), rights.layers.end(),

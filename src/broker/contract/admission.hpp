@@ -71,10 +71,23 @@ struct Forgetting {
   std::string client_id{};  ///< empty: any
   std::string username{};   ///< empty: any
   bool acl_only = false;
+  bool connecting_only = false;  ///< only clients that are accepted, but have no session yet
 
   bool means(std::string_view id, std::string_view user) const {
-    return (client_id.empty() || client_id == id) && (username.empty() || username == user);
+    return !connecting_only && (client_id.empty() || client_id == id) &&
+           (username.empty() || username == user);
   }
+};
+
+/// The name of dynamic security in the chain.
+inline constexpr std::string_view dynsec_member = "dynsec";
+
+/// An authorized PUBLISH to topic::command_topic.
+struct SecurityCommands {
+  std::string client_id{};
+  std::string username{};
+  std::string peername{};
+  std::string payload{};
 };
 
 /// A connected client. The strings are borrowed.

@@ -20,6 +20,8 @@ class AdmissionPort {
   virtual void withdraw(AdmissionToken token) = 0;
   /// A client reconnects more often than flapping_detect_policy allows.
   virtual void flapping(FlappingClient client) = 0;
+  /// Answered by Publishing::settled(), if there is a token.
+  virtual void run_commands(PublishToken token, SecurityCommands commands) = 0;
 };
 
 }  // namespace meshmq::broker

@@ -67,6 +67,7 @@ class TestRouter : public Router,
     messages.emplace_back(token, std::move(data));
   }
   void withdraw(AdmissionToken token) override { dropped_admissions.push_back(token); }
+  void run_commands(PublishToken, SecurityCommands) override {}
   void flapping(FlappingClient client) override { flapped.push_back(std::move(client)); }
   // --- SessionPort
   bool claim(SessionToken token, std::string_view client_id, bool clean_start) override;

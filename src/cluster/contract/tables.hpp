@@ -43,6 +43,7 @@ enum class SharedTable : std::uint8_t {
   mock_salt_keys = 27,
   integration = 18,
   acl_lists = 19,
+  dynamic_security = 30,
   queues = 24,
   sparkplug_births = 29,
 };
@@ -70,6 +71,7 @@ inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
     {SharedTable::scram_users, "SCRAM users", true},
     {SharedTable::acl, "rules", true},
     {SharedTable::bans, "bans", true},
+    {SharedTable::dynamic_security, "dynamic security", true},
     {SharedTable::delayed, "delayed messages"},
     {SharedTable::applications, "applications", true},
     {SharedTable::administrators, "administrators", true},

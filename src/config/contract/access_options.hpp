@@ -19,6 +19,7 @@ struct Access {
   bool users_file_has_hashes = false;             ///< auth.mnesia.bootstrap_type
   std::string api_keys_file;                      ///< management.bootstrap_apps_file
   std::string bans_file;                          ///< banned.bootstrap_file
+  std::string dynsec_file;                        ///< auth.dynsec.bootstrap_file
   std::map<std::string, std::string> attributes;  ///< client_attrs.*: expressions by name
   bool attributes_prefer_sql = false;             ///< mqtt.client_attrs_language
   bool ignores_unsupported_emqx_settings = false;

@@ -57,6 +57,10 @@ void revocation_mode(Target& t, const Value& v) {
   t.config.access.enforces_revocation = v.text == "enforce";
 }
 
+void dynsec_switch(Target& t, const Value& v) {
+  t.config.node.access.dynsec = v.number != 0;
+  if (v.number != 0) t.config.access.named_backends.emplace("dynsec");
+}
 void bootstrap_type(Target& t, const Value& v) {
   t.config.access.users_file_has_hashes = v.text == "hash";
 }
@@ -304,6 +308,20 @@ constexpr Key access_table[] = {
      "Maximum number of rules in one ACL list of the built-in database",
      built_in<&Stored::acl_list_rules_max>,
      {1, 100'000}},
+    {"auth.dynsec.enable", Type::boolean, at_once, "false",
+     "Use the clients, groups and roles of mosquitto's dynamic security, and accept its commands on $CONTROL",
+     dynsec_switch},
+    {"auth.dynsec.bootstrap_file", Type::text, restart, "",
+     "mosquitto's dynamic-security.json, which is loaded once into a cluster without such data; it is never "
+     "written",
+     access<&Access::dynsec_file>},
+    {"auth.dynsec.hash_iterations",
+     Type::integer,
+     at_once,
+     "1000",
+     "PBKDF2 iterations for the passwords that commands of dynamic security set",
+     built_in<&Stored::dynsec_hash_iterations>,
+     {101, 1'000'000}},
     {"auth.cache.ttl", Type::duration_or_integer, at_once, "1m",
      "How long a successful authentication result from a backend is cached; 0: no caching",
      answer_cache<&Cached::ttl>, up_to_a_year},

@@ -24,13 +24,13 @@ void backend_precondition(Target& t, const Value& v) {
 }
 
 constexpr Key backend_table[] = {
-    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo}.enable", Type::boolean, at_once, "true",
+    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo,files}.enable", Type::boolean, at_once, "true",
      "Use this backend if it is configured", backend_switch},
-    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo,mnesia}.precondition", Type::text, at_once, "",
+    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo,files,mnesia}.precondition", Type::text, at_once, "",
      "Expression that selects the clients that this backend authenticates, such as `regex_match(clientid, "
      "'^meter-')`",
      backend_precondition},
-    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo}.on_error",
+    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo,files}.on_error",
      Type::word,
      at_once,
      "deny",
@@ -127,7 +127,7 @@ constexpr Key backend_table[] = {
      "HTTP method of this request to the backend",
      backend_setting,
      {},
-     "post get"},
+     "post get put"},
     secret_key({"auth.http.auth_req.params", Type::text, at_once, "clientid=%c,username=%u,password=%P",
                 "Parameters of this request to the HTTP backend, as comma-separated name=value pairs",
                 backend_setting},
@@ -155,10 +155,10 @@ constexpr Key backend_table[] = {
      at_once,
      "status",
      "How the HTTP backend allows. status: by status 200; result: only by status 204, or 200 with the result "
-     "`allow`",
+     "`allow`; go_auth_*: with the requests and responses of mosquitto-go-auth, which replace `params`",
      backend_setting,
      {},
-     "status result"},
+     "status result go_auth_status go_auth_json go_auth_text"},
     {"auth.http.timeout", Type::duration_or_integer, at_once, "5s",
      "Timeout for one request to the HTTP backend", backend_setting, backend_time},
     {"auth.http.connect_timeout", Type::duration_or_integer, at_once, "5s",
@@ -170,6 +170,13 @@ constexpr Key backend_table[] = {
      "Number of connections to the HTTP backend; each carries one request at a time",
      backend_setting,
      {1, 1024}},
+
+    {"auth.files.password_file", Type::text, at_once, "",
+     "Password file of mosquitto-go-auth, with lines of name:hash", backend_setting},
+    {"auth.files.acl_file", Type::text, at_once, "", "ACL file of mosquitto-go-auth", backend_setting},
+    {"auth.files.password_hash", Type::text, at_once, "pbkdf2",
+     "Format of the hashes in auth.files.password_file: pbkdf2, `pbkdf2,utf-8`, bcrypt or argon2id",
+     backend_setting},
 };
 
 }  // namespace

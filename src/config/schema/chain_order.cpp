@@ -36,7 +36,7 @@ std::string chain_order_error(std::string_view key, std::string_view text) {
     const std::string name(name_in("auth.*.on_error", row.key));
     known.insert(known.end(), {name, "-" + name});
   }
-  known.insert(known.end(), {"exhook", "-exhook"});
+  known.insert(known.end(), {"exhook", "-exhook", "dynsec", "-dynsec"});
   for (const std::string& name : parse_chain_order(text)) {
     const std::string sign = name.starts_with('-') ? "-" : "";
     if (std::ranges::count(known, sign + std::string(kind_of_backend(name.substr(sign.size())))) == 0)

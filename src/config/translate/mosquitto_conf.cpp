@@ -238,14 +238,14 @@ class MosquittoReader {
       const std::string_view value = trim(line.substr(word.size()));
       // `#` can be a value of a bridge's option: `topic # both 0`.
       take({fmt::format("{}:{}", path, number), std::string(word),
-            std::string(is_of_bridge(word) ? value : value_of(value))},
+            std::string(is_of_bridge(word) || is_of_plugin(word) ? value : value_of(value))},
            main);
     }
     current_ = outer;
   }
 
   void take(const MosquittoLine& line, bool main) {
-    if (is_of_plugin(line.word)) return;
+    if (is_of_plugin(line.word)) return add_to_plugin(line);
     if (line.value.empty()) return wrong(line, "has no value");
     if (is_of_bridge(line.word)) return add_to_bridge(line);
     if (line.word == "include_dir") return main ? include(line) : void();
@@ -256,14 +256,30 @@ class MosquittoReader {
     if (line.word == "log_dest" || line.word == "log_type") return result_.logs.push_back(line);
     if (line.word == "per_listener_settings") return set_per_listener(line);
     if (line.word == "plugin" || line.word == "auth_plugin" || line.word == "global_plugin")
-      return (result_.per_listener && line.word != "global_plugin" ? listener().plugins : result_.plugins)
-          .push_back(line);
-    if (line.word == "plugin_use") return listener().plugins.push_back(line);
+      return add_plugin(line);
+    if (line.word == "plugin_use")
+      return listener().plugins.push_back(loaded_.contains(line.value) ? loaded_.at(line.value) : line);
     const std::string_view word = line.word == "maximum_qos" ? "max_qos" : std::string_view(line.word);
     const auto* option = std::find_if(std::begin(mosquitto_options), std::end(mosquitto_options),
                                       [&](const Option& one) { return one.word == word; });
     if (option == std::end(mosquitto_options)) return result_.unknown.push_back(line);
     set(*option, line);
+  }
+
+  void add_plugin(const MosquittoLine& line) {
+    plugin_ = line.origin;
+    (result_.per_listener && line.word != "global_plugin" ? listener().plugins : result_.plugins)
+        .push_back(line);
+  }
+
+  void add_to_plugin(MosquittoLine line) {
+    if (line.word == "plugin_load") {
+      plugin_ = line.origin;
+      loaded_[std::string(first_word(line.value))] = line;
+      return;
+    }
+    if (const std::size_t at = line.word.find("_opt_"); at != std::string::npos) line.word.erase(0, at + 5);
+    result_.plugin_options[plugin_].set(line);
   }
 
   void add_to_bridge(const MosquittoLine& line) {
@@ -339,6 +355,8 @@ class MosquittoReader {
   MosquittoListener default_;
   std::size_t current_ = none;
   bool local_only_ = true;
+  std::string plugin_;                           ///< the origin of the last one
+  std::map<std::string, MosquittoLine> loaded_;  ///< `plugin_load`, by name
 };
 
 }  // namespace

@@ -36,6 +36,7 @@ class MosquittoOptions {
     const MosquittoLine* line = find(word);
     return line == nullptr ? std::string() : line->value;
   }
+  const std::map<std::string, MosquittoLine, std::less<>>& all() const { return lines_; }
   bool empty() const { return lines_.empty(); }
 
  private:
@@ -60,6 +61,8 @@ struct MosquittoConf {
   MosquittoOptions options;   ///< of the whole broker
   bool per_listener = false;  ///< access is set per listener, not by `options`
   std::vector<MosquittoLine> plugins;
+  /// By the origin of the plugin's line. Their words lack `auth_opt_` and `plugin_opt_`.
+  std::map<std::string, MosquittoOptions> plugin_options;
   std::vector<MosquittoListener> listeners;  ///< none: this machine only
   std::vector<MosquittoLine> logs;           ///< log_dest, log_type
   std::vector<MosquittoBridge> bridges;

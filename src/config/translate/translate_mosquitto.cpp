@@ -16,6 +16,7 @@
 #include "config/translate/mosquitto_bridge.hpp"
 #include "config/translate/mosquitto_conf.hpp"
 #include "config/translate/mosquitto_listener.hpp"
+#include "config/translate/mosquitto_plugin.hpp"
 #include "config/translate/translation.hpp"
 
 namespace meshmq::config {
@@ -95,6 +96,7 @@ class MosquittoTranslator {
     if (conf_.listeners.empty()) stay_local(path);
     rules_ = first_file("acl_file");
     users_ = first_file("password_file");
+    write_plugin();
     for (const MosquittoListener& listener : conf_.listeners) write_listener(listener);
     // Without acl_file mosquitto allows everything, so use an empty file instead of the shipped one.
     set("acl_file", rules_.empty() ? "/dev/null" : rules_);
@@ -170,6 +172,7 @@ class MosquittoTranslator {
   /// The zone with its settings; listeners with the same ones share it.
   std::string zone_of(const MosquittoListener& listener) {
     MosquittoSettings settings = access_settings(listener);
+    add_chain(listener, settings);
     add_limits(listener.options, settings);
     const auto known =
         std::find_if(zones_.begin(), zones_.end(), [&](const auto& zone) { return zone.second == settings; });
@@ -203,11 +206,13 @@ class MosquittoTranslator {
     const MosquittoOptions& own = listener.options;
     const bool rules = access.find("acl_file") != nullptr;
     const bool users = access.find("password_file") != nullptr;
-    bool anonymous = access.says("allow_anonymous");
+    const bool has_plugin = !plugin_.backends.empty() && !plugins_of(listener).empty();
+    // go-auth refuses clients without a user name.
+    bool anonymous = access.says("allow_anonymous") && !(has_plugin && plugin_.is_go_auth);
     MosquittoSettings settings;
     if (!rules && !rules_.empty()) settings.emplace_back("enable_acl", "off");
     const bool certified = has_tls(own) && names_by_certificate(own);
-    if (certified || (anonymous && !users && !users_.empty()))
+    if (certified || (anonymous && !users && !users_.empty() && !has_plugin))
       settings.emplace_back("bypass_auth_plugins", "true");
     if (own.says("use_username_as_clientid")) {
       settings.emplace_back("use_username_as_clientid", "true");
@@ -239,8 +244,12 @@ class MosquittoTranslator {
                                listener.line.value, why));
       return std::string(why);
     };
-    if (const MosquittoLine* plugin = plugin_of(listener))
-      return lockout(*plugin, "the plugin controlled authentication or authorization and is not supported");
+    for (const MosquittoLine& plugin : plugins_of(listener)) {
+      if (const std::string why = plugin_obstacle(listener, plugin); !why.empty())
+        return lockout(plugin, why);
+    }
+    if (const MosquittoLine* prefixes = conf_.options.find("clientid_prefixes"))
+      return lockout(*prefixes, "the plugin controlled authentication or authorization and is not supported");
     if (own.value("protocol") == "http_api")
       return lockout(*own.find("protocol"),
                      "it served an HTTP API; MeshMQ's API is at dashboard.listener.http");
@@ -256,7 +265,8 @@ class MosquittoTranslator {
     const MosquittoLine* users = access.find("password_file");
     if (users != nullptr && users->value != users_)
       return lockout(*users, "MeshMQ uses one user database for all listeners");
-    const bool nobody = users == nullptr && !access.says("allow_anonymous") && !names_by_certificate(own);
+    const bool nobody = users == nullptr && !access.says("allow_anonymous") && !names_by_certificate(own) &&
+                        plugins_of(listener).empty();
     return nobody && !users_.empty() ? std::optional<std::string>("mosquitto refuses all clients on it too")
                                      : std::nullopt;
   }
@@ -269,11 +279,62 @@ class MosquittoTranslator {
     return {};
   }
 
-  /// The listener's authentication plugin, which MeshMQ cannot run.
-  const MosquittoLine* plugin_of(const MosquittoListener& listener) const {
-    if (!listener.plugins.empty()) return &listener.plugins.front();
-    if (!conf_.plugins.empty()) return &conf_.plugins.front();
-    return conf_.options.find("clientid_prefixes");
+  // ---------------------------------------------------------------- plugins
+
+  std::vector<MosquittoLine> plugins_of(const MosquittoListener& listener) const {
+    std::vector<MosquittoLine> lines = listener.plugins;
+    lines.insert(lines.end(), conf_.plugins.begin(), conf_.plugins.end());
+    return lines;
+  }
+
+  /// The first plugin that can be translated applies to the whole node.
+  void write_plugin() {
+    for (const MosquittoListener& listener : conf_.listeners) {
+      for (const MosquittoLine& line : plugins_of(listener)) {
+        PluginSettings found = translate_plugin(conf_, line);
+        if (!found.obstacle.empty()) continue;
+        plugin_ = std::move(found);
+        for (const auto& [key, value] : plugin_.settings) result_.text += format_line(key, value);
+        for (const std::string& text : plugin_.notes) note(line, text);
+        if (rules_.empty()) set("acl_deny_will_action", "ignore");
+        if (!plugin_.is_go_auth && access_of(listener).find("acl_file") != nullptr)
+          note(line, "acl_file applies only to user names that dynamic security does not have");
+        return;
+      }
+    }
+  }
+
+  /// Why the plugin cannot be enforced on this listener; empty if it can.
+  std::string plugin_obstacle(const MosquittoListener& listener, const MosquittoLine& line) const {
+    const PluginSettings own = translate_plugin(conf_, line);
+    const bool has_rules = access_of(listener).find("acl_file") != nullptr;
+    if (!own.obstacle.empty()) return own.obstacle;
+    if (own.settings != plugin_.settings || own.allows_all_topics != plugin_.allows_all_topics)
+      return "MeshMQ uses one plugin with the same options for all listeners";
+    if (listener.options.find("mount_point") != nullptr)
+      return "MeshMQ matches ACL rules against topics without the mount_point";
+    if (!has_rules && !rules_.empty()) return "the acl_file of another listener would apply to it too";
+    return has_rules && own.is_go_auth
+               ? "go-auth cannot be combined with acl_file; use auth_opt_files_acl_path"
+               : "";
+  }
+
+  /// Includes or excludes the plugin's backends.
+  void add_chain(const MosquittoListener& listener, MosquittoSettings& settings) const {
+    if (plugin_.backends.empty()) return;
+    const bool uses = !plugins_of(listener).empty();
+    const bool lacks_users = uses && !users_.empty() && access_of(listener).find("password_file") == nullptr;
+    const auto order = [this](std::string text, bool included) {
+      for (const std::string& name : plugin_.backends) text.append(included ? "," : ",-").append(name);
+      return text;
+    };
+    if (!uses || lacks_users || plugin_.backends.size() > 1)
+      settings.emplace_back("auth_order", order(lacks_users ? "-mnesia" : "mnesia", uses));
+    if (uses && !plugin_.allows_all_topics) {
+      settings.emplace_back("acl_nomatch", "deny");
+    } else {
+      settings.emplace_back("acl_order", order("mnesia", false));
+    }
   }
 
   void add_limits(const MosquittoOptions& own, MosquittoSettings& settings) {
@@ -393,6 +454,7 @@ class MosquittoTranslator {
   MosquittoConf conf_;
   Machine machine_;
   bool is_misread_ = false;
+  PluginSettings plugin_;
   Translation result_;
   std::vector<std::pair<std::string, MosquittoSettings>> zones_;
   std::size_t names_ = 0;

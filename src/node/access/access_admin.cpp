@@ -21,8 +21,10 @@ void AccessAdmin::add_backend(std::unique_ptr<AuthBackend> backend, OnError on_e
   log_.info("Enabled the authentication backend {} ({})", traits.name, traits.server);
   const bool is_open = config_.broker.in_any_zone(
       [](const broker::Config& zone) { return zone.allow_anonymous && !zone.bypass_auth; });
-  if (is_open && traits.questions.contains(AuthQuestion::About::connect))
+  if (is_open && traits.name != broker::dynsec_member &&
+      traits.questions.contains(AuthQuestion::About::connect))
     log_.warning("clients unknown to {} are accepted as anonymous: set allow_anonymous = false", traits.name);
+  if (traits.name == broker::dynsec_member) reserve_control_topics(true);
   chain_.add(std::move(backend), on_error);
 }
 
@@ -31,6 +33,22 @@ void AccessAdmin::forget(const broker::Forgetting& what, Now now) {
   tell_workers(ports_, config_.workers, AnswersForgotten{what});
   chain_.forget(what, now);
   ++revision_;
+}
+
+void AccessAdmin::disconnect_users(AccessRevoked::Names usernames, Now now) {
+  const AccessRevoked whom{.reason = mqtt::ReasonCode::administrative_action,
+                           .usernames = std::move(usernames)};
+  tell_workers(ports_, config_.workers, AnswersForgotten{{.connecting_only = true}});
+  tell_workers(ports_, config_.workers, whom);
+  chain_.restart_if(
+      [&](const broker::AdmissionRequest& request) { return whom.usernames.contains(request.username); },
+      now);
+  ++revision_;
+}
+
+void AccessAdmin::reserve_control_topics(bool reserved) {
+  if (std::exchange(policy_.reserves_control, reserved) != reserved)
+    tell_workers(ports_, config_.workers, AccessChanged{policy_});
 }
 
 void AccessAdmin::suspend(Now now) {

@@ -44,6 +44,12 @@ class AccessAdmin final : public ControlPart {
   void add_backend(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
   /// Drops this node's cached backend results for these clients, and re-authenticates the connected ones.
   void forget(const broker::Forgetting& what, Now now);
+  /// Disconnects the users whose dynamic security has changed; an empty name stands for anonymous clients.
+  /// Logins that are under way start again.
+  void disconnect_users(AccessRevoked::Names usernames, Now now);
+  /// See AccessPolicy::reserves_control.
+  void reserve_control_topics(bool reserved);
+  bool reserves_control_topics() const { return policy_.reserves_control; }
   /// See AuthChain::suspend(). Workers stop deciding alone before they get any later message.
   void suspend(Now now);
   /// See AuthChain::keep_only().

@@ -163,6 +163,10 @@ struct AuthTraits {
   bool takes_missing_values = false;
   bool needs_password = false;  ///< a client without one is refused without a query
   std::string secrets = "P";    ///< placeholders whose values are hidden from operators
+  /// It answers from memory, and announces its changes itself: nothing is queued, cached or refreshed.
+  bool is_local = false;
+  /// As in mosquitto-go-auth, its refusal or failure leaves other backends free to allow.
+  bool cannot_veto = false;
 };
 
 /// An external source. The chain provides the queue, timeout, cache, coalescing and circuit breaker.

@@ -37,6 +37,7 @@ struct AuthMember {
   Verdicts verdicts{};
 
   bool is_asked(AuthQuestion::About about) const { return gate && gate->serves(about); }
+  bool cannot_veto() const { return gate && gate->traits().cannot_veto; }
   bool authorizes() const {
     return is_asked(AuthQuestion::About::rules) || is_asked(AuthQuestion::About::topic);
   }

@@ -190,8 +190,10 @@ void AuthWalk::take_verdict(const Step& step, AuthAnswer answer) {
   if (answer.forbids_anonymous) forbids_anonymous_ = step.member;
   outcome_.answer = std::move(answer);
   if (decision == Decision::allow) return accept(*step.member);
-  if (decision != Decision::unknown && !is_ignored(*step.member, outcome_.answer))
-    return refuse(*step.member, outcome_.answer);
+  if (decision != Decision::unknown && !is_ignored(*step.member, outcome_.answer)) {
+    if (!step.member->cannot_veto() || is_busy(outcome_.answer)) return refuse(*step.member, outcome_.answer);
+    if (!objection_ || decision == Decision::failed) objection_.emplace(step.member, outcome_.answer);
+  }
   if (steps_.empty()) decide_unknown();
 }
 
@@ -224,9 +226,12 @@ void AuthWalk::accept(AuthMember& member) {
 }
 
 void AuthWalk::decide_unknown() {
-  if (forbids_anonymous_ != nullptr && plan_.only.empty())
-    return refuse(*forbids_anonymous_,
-                  AuthAnswer::deny(ReasonCode::not_authorized, "no server has accepted the client"));
+  if (objection_) return refuse(*objection_->first, objection_->second);
+  if (forbids_anonymous_ != nullptr && plan_.only.empty()) {
+    const char* why = forbids_anonymous_->name == broker::dynsec_member ? "unknown user, or no password"
+                                                                        : "no server has accepted the client";
+    return refuse(*forbids_anonymous_, AuthAnswer::deny(ReasonCode::not_authorized, why));
+  }
   if (!zone().allow_anonymous && plan_.only.empty()) {
     outcome_.admission = {.reason = ReasonCode::not_authorized,
                           .why = "unknown user, and allow_anonymous is false"};
@@ -289,12 +294,14 @@ void AuthWalk::plan_layers(AuthMember& member) {
   if (!member.gate) rights_.layers.push_back({});
   if (member.is_asked(About::rules)) {
     steps_.push_back({About::rules, &member, member.gate.get(), rights_.layers.size()});
-    rights_.layers.push_back({AclLayer::Kind::fetched, member.number});
+    rights_.layers.push_back(
+        {AclLayer::Kind::fetched, member.number, nullptr, nullptr, member.cannot_veto()});
   }
   if (member.is_asked(About::topic)) {
     rights_.layers.push_back(
         {AclLayer::Kind::asked, member.number, nullptr,
-         std::make_shared<const broker::AnswerOrigin>(broker::AnswerOrigin{member.name, {}})});
+         std::make_shared<const broker::AnswerOrigin>(broker::AnswerOrigin{member.name, {}}),
+         member.cannot_veto()});
   }
 }
 
@@ -311,10 +318,17 @@ void AuthWalk::plan_topics(const std::vector<AuthMember*>& order) {
   }
 }
 
+/// A member without a veto could only add rights, so the users of other members can connect without it.
+bool AuthWalk::tolerates_failure(const AuthMember& member, const AuthAnswer& answer) const {
+  const bool is_of_other = !outcome_.member.empty() && outcome_.member != member.name;
+  return is_ignored(member, answer) ||
+         (member.cannot_veto() && is_of_other && member.is_asked(About::connect));
+}
+
 void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
   const bool failed = answer.decision == Decision::failed;
   const bool denies_all = answer.decision == Decision::deny && step.about == About::rules;
-  if (is_busy(answer) || denies_all || (failed && !is_ignored(*step.member, answer)))
+  if (is_busy(answer) || denies_all || (failed && !tolerates_failure(*step.member, answer)))
     return refuse(*step.member, answer);
   // A result without a query, because the client lacks a value, never changes.
   const TimePoint good_until = answer.origin ? answer.fresh_until : TimePoint::max();

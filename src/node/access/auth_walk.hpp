@@ -58,6 +58,7 @@ class AuthWalk {
   void take_comparison(const Step& step, bool fits);
   void take_verdict(const Step& step, AuthAnswer answer);
   void take_rights(const Step& step, const AuthAnswer& answer);
+  bool tolerates_failure(const AuthMember& member, const AuthAnswer& answer) const;
   void count(const Step& step, AuthAnswer::Decision decision) const;
   void accept(AuthMember& member);
   void decide_unknown();
@@ -77,6 +78,8 @@ class AuthWalk {
   AuthOutcome outcome_;
   broker::Rights rights_;
   const AuthMember* forbids_anonymous_ = nullptr;
+  /// The refusal or failure of a member without a veto. It applies if no other member accepts the client.
+  std::optional<std::pair<const AuthMember*, AuthAnswer>> objection_;
 };
 
 }  // namespace meshmq::node

@@ -23,6 +23,7 @@ const std::string& user_asked_about(const AuthQuestion& question) {
 }  // namespace
 
 std::optional<AuthAnswer> BackendGate::ask(AuthQuestionId id, const AuthQuestion& question) {
+  if (traits_.is_local) return ask_local(id, question);
   if (traits_.needs_password && question.about == About::connect && !question.password)
     return AuthAnswer::deny(mqtt::ReasonCode::bad_user_name_or_password, "no password provided");
   const auto key = key_of(question);
@@ -49,6 +50,16 @@ std::optional<AuthAnswer> BackendGate::ask(AuthQuestionId id, const AuthQuestion
   if (!place.admitted) finish(query, AuthAnswer::busy());
   run_queued();
   return std::nullopt;
+}
+
+AuthAnswer BackendGate::ask_local(AuthQuestionId id, const AuthQuestion& question) {
+  ++stats_.queries;
+  AuthAnswer answer = backend_->ask(id, question).value_or(AuthAnswer());
+  answer.origin = std::make_shared<const broker::AnswerOrigin>(
+      broker::AnswerOrigin{traits_.name, describe(question), context_.now.mono});
+  answer.password.serial = id.value;
+  answer.fresh_until = TimePoint::max();
+  return answer;
 }
 
 /// A running query continues, because its result serves the client's next attempt.

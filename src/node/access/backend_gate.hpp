@@ -79,6 +79,7 @@ class BackendGate final : public AuthSource {
   AnswerScope scope_of(const AuthQuestion& question) const;
   std::string describe(const AuthQuestion& question) const;
   Duration lifetime(const Query& query, const AuthAnswer& answer) const;
+  AuthAnswer ask_local(AuthQuestionId id, const AuthQuestion& question);
   void run_queued();
   /// Completes a query that was sent.
   void settle(AuthQuestionId id, AuthAnswer answer);

@@ -19,6 +19,13 @@ bool is_revoked(const AccessRevoked& whom, const broker::ConnectedClient& client
   return host && whom.hosts.contains(host->name);
 }
 
+bool is_checked_in(const broker::Config& zone, mqtt::ReasonCode reason) {
+  if (reason == mqtt::ReasonCode::banned) return zone.enable_ban;
+  if (reason != mqtt::ReasonCode::administrative_action) return !zone.bypass_auth;
+  return (zone.enable_acl && std::ranges::count(zone.acl_order, "-dynsec") == 0) ||
+         (!zone.bypass_auth && std::ranges::count(zone.auth_order, "-dynsec") == 0);
+}
+
 }  // namespace
 
 std::string host_of(std::string_view peername) {
@@ -31,8 +38,7 @@ void disconnect_revoked(broker::Clients& clients, const Config& config, const Ac
     return clients.note_changed_passwords(std::bind_front(is_revoked, whom), now);
   const auto verdict =
       [&config, kept = std::make_shared<const AccessRevoked>(whom)](const broker::ConnectedClient& client) {
-        const broker::Config& zone = config.broker.zone(client.zone);
-        const bool asked = kept->reason == mqtt::ReasonCode::banned ? zone.enable_ban : !zone.bypass_auth;
+        const bool asked = is_checked_in(config.broker.zone(client.zone), kept->reason);
         return asked && is_revoked(*kept, client) ? kept->reason : mqtt::ReasonCode::success;
       };
   if (!whom.hosts.empty() || !whom.usernames.empty() || !whom.patterns.empty())

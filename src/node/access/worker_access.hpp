@@ -7,6 +7,7 @@
 #include "broker/channel/access.hpp"
 #include "broker/channel/authorizing.hpp"
 #include "broker/channel/connect/connecting.hpp"
+#include "broker/channel/publish/publishing.hpp"
 #include "broker/contract/admission_port.hpp"
 #include "node/access/revocation.hpp"
 #include "node/contract/worker_context.hpp"
@@ -30,7 +31,14 @@ class WorkerAccess final : public broker::AdmissionPort {
   void flapping(broker::FlappingClient client) override {
     worker_.ports.to_control(ClientFlapping{std::move(client)});
   }
+  void run_commands(broker::PublishToken token, broker::SecurityCommands commands) override {
+    worker_.ports.to_control(
+        std::make_unique<CommandRequest>(CommandRequest{worker_.self, token.value, std::move(commands)}));
+  }
 
+  void handle(const CommandsDone& m, Now) {
+    worker_.broker.publishing().settled(broker::PublishToken(m.token));
+  }
   void handle(Admitted& m, Now now) {
     const broker::AdmissionToken token(m.token);
     if (broker::Authorizing::owns(token))

@@ -44,13 +44,15 @@ struct AuthCacheSettings {
 
 struct AccessSettings {
   enum class Lookup : std::uint8_t { both, username, client_id };
-  Lookup lookup = Lookup::both;             ///< auth.mnesia.lookup
-  bool require_password = false;            ///< auth.mnesia.require_password
-  std::string import_hash = "salt,sha256";  ///< auth.mnesia.import_hash
-  std::size_t bulk_threshold = 500;         ///< auth.mnesia.bulk_threshold
-  std::size_t acl_list_rules_max = 1000;    ///< acl_list_max_rules
-  bool strict_acl_order = false;            ///< acl_order_strict
-  bool check_superuser_will = true;         ///< acl_check_superuser_will
+  Lookup lookup = Lookup::both;                 ///< auth.mnesia.lookup
+  bool require_password = false;                ///< auth.mnesia.require_password
+  std::string import_hash = "salt,sha256";      ///< auth.mnesia.import_hash
+  std::size_t bulk_threshold = 500;             ///< auth.mnesia.bulk_threshold
+  std::size_t acl_list_rules_max = 1000;        ///< acl_list_max_rules
+  bool strict_acl_order = false;                ///< acl_order_strict
+  bool check_superuser_will = true;             ///< acl_check_superuser_will
+  bool dynsec = false;                          ///< auth.dynsec.enable
+  std::uint32_t dynsec_hash_iterations = 1000;  ///< auth.dynsec.hash_iterations
 };
 
 /// Derived from a cookie: hides a number from nodes that lack that cookie.

@@ -172,6 +172,12 @@ struct AdmitNoMore {
 struct ClientFlapping {
   broker::FlappingClient client;
 };
+/// Answered by CommandsDone, if there is a token.
+struct CommandRequest {
+  WorkerIndex worker;
+  Token token = 0;
+  broker::SecurityCommands commands;
+};
 // --- sessions that move between nodes: SessionMoves
 /// A client wants to connect; answered by ClaimDone.
 struct SessionClaim {
@@ -278,7 +284,8 @@ using ToControl =
           SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled, SessionCommitted, JournalRead,
           PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead, BacklogStaged, MessagesEvicted,
           SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone,
-          SessionMeasured, FullBuffers, InvariantViolated, ToControlIntegration, ToControlQueues>;
+          SessionMeasured, FullBuffers, InvariantViolated, ToControlIntegration, ToControlQueues,
+          std::unique_ptr<CommandRequest>>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -350,6 +357,9 @@ struct AccessRevoked {
   Names usernames{};
   Names hosts{};
   std::vector<broker::AclWho> patterns{};
+};
+struct CommandsDone {
+  Token token = 0;
 };
 struct AnswersForgotten {
   broker::Forgetting what;
@@ -522,6 +532,6 @@ using ToWorker =
           DiscardRestored, HoldForRestored, AssignWills, KeepExpired, ProcessesChanged, ExpectDuplicates,
           ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
           CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, PauseClients,
-          QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues>;
+          QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues, CommandsDone>;
 
 }  // namespace meshmq::node

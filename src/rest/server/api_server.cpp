@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "admin/commands/command_table.hpp"
-#include "admin/commands/when_committed.hpp"
 #include "admin/context/accounts.hpp"
 #include "admin/context/listing.hpp"
+#include "admin/context/when_committed.hpp"
 #include "admin/operations/administrators.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"

@@ -123,6 +123,8 @@ bool ChainObjects::takes_part(Chain chain, const std::string& backend) const {
   const broker::Config& zone = access.config().broker;
   const bool authenticates = chain == Chain::authentication;
   if (backend == node::hook_member || (authenticates ? zone.bypass_auth : !zone.enable_acl)) return false;
+  // EMQX has no such types.
+  if (backend == broker::dynsec_member || config::kind_of_backend(backend) == "files") return false;
   if (backend == "file") return value("acl_file") != "none";
   if (!is_enabled(chain, backend) && serves_other_zone(chain, backend)) return false;
   const node::AuthMember& member =

@@ -56,6 +56,12 @@ Result<admin::Bootstrap> read_bootstrap_files(const config::Config& config,
   if (read)
     read =
         read_bootstrap_file("banned.bootstrap_file", keys.bans_file, admin::read_bans, files.bans, nullptr);
+  if (read && config.node.access.dynsec)
+    read = read_bootstrap_file("auth.dynsec.bootstrap_file", keys.dynsec_file, admin::dynsec::read_file,
+                               files.security, &warnings);
+  if (!config.node.access.dynsec && !keys.dynsec_file.empty())
+    warnings.emplace_back("auth.dynsec.bootstrap_file is not read, because auth.dynsec.enable is false");
+  warnings.insert(warnings.end(), files.security.warnings.begin(), files.security.warnings.end());
   if (!read) return tl::unexpected(read.error());
   return files;
 }

@@ -78,10 +78,16 @@ std::string closing_listener_warning(const config::Merged& running, const config
 }
 
 /// All checks that need no socket.
-config::Loaded load_and_check(const config::Merged& merged, const config::Request& request) {
+config::Loaded load_and_check(const config::Merged& merged, const config::Request& request,
+                              const config::Config& running) {
   config::Loaded loaded = config::load(merged, request.environment);
   if (loaded.merged.has_emqx5) check_emqx_leftovers(loaded);
+  // Parsing a large file again for every change would stall the control thread.
+  std::string& seed = loaded.config.access.dynsec_file;
+  const std::string configured = seed;
+  if (running.node.access.dynsec && seed == running.access.dynsec_file) seed.clear();
   if (loaded.errors.empty()) check_files(loaded);
+  seed = configured;
   return loaded;
 }
 
@@ -202,7 +208,7 @@ RuntimeConfig::Plan RuntimeConfig::plan(config::Layers layers, NewGroups groups)
   Plan plan;
   plan.layers = std::move(layers);
   plan.desired = config::merge(plan.layers);
-  config::Loaded desired = load_and_check(plan.desired, request_);
+  config::Loaded desired = load_and_check(plan.desired, request_, current());
   plan.errors = std::move(desired.errors);
   plan.warnings = std::move(desired.warnings);
   if (!plan.errors.empty()) return plan;
@@ -274,7 +280,8 @@ void RuntimeConfig::add_warnings(const Plan& plan, std::vector<ConfigChange>& ch
     if (bad != plan.bad_addresses.end() && change.result == ConfigResult::restart)
       add(change, bad->second + "; the node would not start like this");
   }
-  if (!warnings_ && !plan.warnings.empty()) warnings_ = load_and_check(desired_, request_).warnings;
+  if (!warnings_ && !plan.warnings.empty())
+    warnings_ = load_and_check(desired_, request_, current()).warnings;
   for (const std::string& warning : plan.warnings) {
     const auto about = std::ranges::find_if(changes, [&](const ConfigChange& change) {
       const std::string& key = change.key;

@@ -2,6 +2,7 @@
 // Applies the access settings to a running node, and keeps clients out while it cannot.
 
 #include "admin/context/context.hpp"
+#include "admin/dynsec/command_queue.hpp"
 #include "server/settings/acl_source.hpp"
 #include "server/settings/conf_keeper.hpp"
 #include "server/wiring/access_reviews.hpp"
@@ -55,7 +56,8 @@ class AccessWiring final : public admin::AccessControl {
 
   const Parts parts_;
   node::AccessAdmin& access_ = parts_.context.control.access();
-  AuthBackends backends_{parts_.io, parts_.shell, parts_.pool, access_, parts_.log};
+  AuthBackends backends_{parts_.io, parts_.shell, parts_.pool, parts_.context.control, parts_.log};
+  admin::dynsec::CommandQueue dynsec_commands_{parts_.context, parts_.log};
   AccessReviews reviews_{parts_.io, parts_.workers, access_, parts_.log};
   cluster::ClusterId cluster_ = access_.cluster_id();  ///< whose policy applies
   std::set<std::string> arrived_;                      ///< keys of the cluster's table that are not taken yet

@@ -10,9 +10,9 @@
 namespace meshmq::server {
 
 AuthBackends::AuthBackends(boost::asio::io_context& io, ControlShell& shell, WorkPool& pool,
-                           node::AccessAdmin& access, Logger log)
-    : io_(io), shell_(shell), access_(access), log_(log) {
-  access.chain().set_offload([this, &pool](node::AuthQuestionId id, std::function<node::AuthAnswer()> work) {
+                           node::Control& control, Logger log)
+    : io_(io), shell_(shell), access_(control.access()), dynsec_(control.dynsec()), log_(log) {
+  access_.chain().set_offload([this, &pool](node::AuthQuestionId id, std::function<node::AuthAnswer()> work) {
     const auto said = std::make_shared<node::AuthAnswer>();
     pool.run([said, work = std::move(work)] { *said = work(); }, [this, said, id] { answer(id, *said); });
   });
@@ -39,7 +39,7 @@ Result<bool> AuthBackends::configure(const config::Config& config, const std::se
       continue;
     }
     const access::BackendSettings settings(config.access, slot.name);
-    auto backend = slot.make({io_, settings, std::bind_front(&AuthBackends::answer, this), log_});
+    auto backend = slot.make({io_, settings, std::bind_front(&AuthBackends::answer, this), log_, &dynsec_});
     if (!backend) return tl::unexpected<Error>(std::move(backend.error()));
     const auto on_error = settings.text("on_error") == "ignore" ? node::OnError::ignore : node::OnError::deny;
     if (*backend) made.emplace_back(std::move(*backend), on_error);

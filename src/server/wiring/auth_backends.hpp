@@ -14,7 +14,7 @@ namespace meshmq::server {
 /// Thread rule: the control thread.
 class AuthBackends {
  public:
-  AuthBackends(boost::asio::io_context& io, ControlShell& shell, WorkPool& pool, node::AccessAdmin& access,
+  AuthBackends(boost::asio::io_context& io, ControlShell& shell, WorkPool& pool, node::Control& control,
                Logger log);
 
   /// Gives the suspended chain the backends of `config`. Those without a key among `changed` stay, with their
@@ -32,6 +32,7 @@ class AuthBackends {
   boost::asio::io_context& io_;
   ControlShell& shell_;
   node::AccessAdmin& access_;
+  node::DynamicSecurity& dynsec_;
   const Logger log_;
   std::vector<std::string> names_;  ///< in the default order, without the hook servers
 };

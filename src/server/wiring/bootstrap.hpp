@@ -8,11 +8,26 @@
 #include <utility>
 #include <vector>
 
+#include "admin/context/bulk.hpp"
 #include "net/io/clock.hpp"
+#include "node/dynsec/dynamic_security.hpp"
 #include "server/settings/bootstrap_files.hpp"
 #include "server/wiring/control_shell.hpp"
 
 namespace meshmq::server {
+
+inline void seed_dynamic_security(boost::asio::io_context& io, admin::Context& context,
+                                  admin::dynsec::File file, Logger log, const bool& stopping) {
+  node::dynsec::Table& table = context.control.dynsec().table();
+  if (file.entities.empty()) return;
+  if (table.is_initialized())
+    return log.info("auth.dynsec.bootstrap_file is not loaded: dynamic security already has its data");
+  log.info("Loading {} entries from auth.dynsec.bootstrap_file", file.entities.size());
+  const auto done = std::make_shared<bool>();
+  admin::run_writes(context, "dynamic security", admin::dynsec::seeding(table, std::move(file)),
+                    [done] { *done = true; });
+  while (!*done && !stopping) io.run_one();
+}
 
 /// Call after the tables have come from the disk and the cluster, so that existing users are recognized. Runs
 /// `io` until the workers have been told, or until `stopping` is set.
@@ -22,6 +37,7 @@ inline Result<void> bootstrap(boost::asio::io_context& io, const config::Config&
   std::vector<std::string> warnings;  // logged when the configuration was checked
   auto files = read_bootstrap_files(config, warnings);
   if (!files) return tl::unexpected<Error>(std::move(files.error()));
+  seed_dynamic_security(io, context, std::move(files->security), log, stopping);
   if (stopping || files->users.size() + files->api_keys.size() + files->bans.size() == 0) return {};
   const auto report = std::make_shared<std::optional<Result<admin::UserImportReport>>>();
   shell.event([&](node::Control&) {

@@ -37,6 +37,9 @@ SECURITY = re.compile(
 NO_EFFECT_ON_RIGHTS = [
     # The cost and format of new password hashes: the same passwords match.
     "auth.{argon2.memory,argon2.iterations,scram.iterations,mnesia.password_hash,mnesia.bulk_threshold}",
+    "auth.dynsec.hash_iterations",
+    # Local files give every request an answer.
+    "auth.files.on_error",
     # Sizes of pools, queues and caches: the same questions get the same answers.
     "auth.{max_pending,http.pool_size,*.pool}",
     "acl_cache_max_size",

@@ -11,6 +11,8 @@ from support.key_rows import BAD_PASSWORD, BANNED, DENIED, OK, Row, check_rows
 from mqtt_client import Message
 from rest_api import Api
 from access.test_built_in_access import CLOSED_NODE, connack, login, publishes, rule
+from migration.test_go_auth import HASH
+from support import dynsec
 from support.web_service import BackendTest
 
 USERS = {"auth.mnesia.bootstrap_file": "{users}", "auth.mnesia.password_hash": "sha256"}
@@ -18,6 +20,7 @@ HASHES = USERS | {"auth.mnesia.bootstrap_type": "hash"}
 JWT = {"auth.jwt.secret": base64.b64encode(b"key").decode()}
 DECODED_JWT = JWT | {"auth.jwt.secret_base64": "on"}
 HTTP = {"auth.http.auth_req.url": "{service}"}
+FILES = {"auth.files.password_file": "{passwords}"}
 FILE_FIRST = USERS | {"acl_file": "{deny, all}.", "acl_order": "file, mnesia"}
 OF_SITE = USERS | {"acl_file": '{allow, all, all, ["${client_attrs.site}"]}.'}
 
@@ -60,6 +63,13 @@ LOGINS = [
     Row("auth.mnesia.import_hash", "sha256,salt", logs_in("ann", "hashed"), OK, BAD_PASSWORD, HASHES),
     Row("auth.mnesia.lookup", "clientid", logs_in("ann"), OK, DENIED, USERS),
     Row("auth.mnesia.require_password", "on", logs_in("nobody", None), DENIED, BAD_PASSWORD),
+    Row("auth.dynsec.enable", "true", logs_in("ann"), DENIED, OK, {"auth.dynsec.bootstrap_file": "{dynsec}"}),
+    Row("auth.dynsec.bootstrap_file", "{dynsec}", logs_in("ann"), DENIED, OK, {"auth.dynsec.enable": "true"}),
+    Row("auth.files.password_file", FILES, logs_in("ann"), DENIED, OK),
+    Row("auth.files.password_hash", "bcrypt", logs_in("ann"), OK, DENIED, FILES),
+    Row("auth.files.enable", "false", logs_in("ann"), OK, DENIED, FILES),
+    Row("auth.files.precondition", "is_jwt(password)", logs_in("ann"), OK, DENIED, FILES),
+    Row("auth.files.acl_file", "{patterns}", may_publish("ann"), False, True, FILES),
     Row("banned.bootstrap_file", "{bans}", logs_in("ann"), OK, BANNED, USERS),
     Row("management.bootstrap_apps_file", "{keys}", api_status, 401, 200),
     Row("acl_check_superuser_will", "off", logs_in("chief", will=WILL), DENIED, OK, USERS),
@@ -97,11 +107,12 @@ class Logins(BackendTest):
         digest = hashlib.sha256(b"naclhashed").hexdigest()
         files = {
             "users": f"user_id,password,password_hash,salt,is_superuser\nann,pw,{digest},nacl\nchief,pw,{digest},,true",
-            "bans": "as,who\nusername,ann", "keys": "app:secret",
+            "bans": "as,who\nusername,ann", "keys": "app:secret", "passwords": f"ann:{HASH}", "patterns": "pattern %u",
         }
         for name, text in files.items():
             (self.scene.directory / name).write_text(text)
         words = {name: self.scene.directory / name for name in files} | {"service": self.url}
+        words["dynsec"] = dynsec.write_file(self.scene.directory / "dynsec")
         check_rows(self, LOGINS, CLOSED_NODE, words, self.running)
 
 

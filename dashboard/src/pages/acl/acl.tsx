@@ -8,15 +8,17 @@ import { useViewer } from "../../session";
 import { Review } from "../policy/review";
 import { AclFile } from "./acl_file";
 import { ACL_KEYS, SCOPES } from "./common";
+import { DYNSEC_KEYS, DynamicSecurity, useDynsec } from "./dynamic_security";
 import { OrderedLists } from "./ordered_lists";
 import { SingleRules } from "./single_rules";
 
 export function Acl() {
   const t = useText();
   const viewer = useViewer();
+  const dynsec = useDynsec();
   const [tab, setTab] = useHistoryState<string | null>("acl.tab", "clientid");
   return (
-    <Page title={t("nav.acl")} aside={<Refresh keys={ACL_KEYS} />}>
+    <Page title={t("nav.acl")} aside={<Refresh keys={[...ACL_KEYS, ...DYNSEC_KEYS]} />}>
       <Note>{t("acl.order")}</Note>
       <Review />
       <Tabs value={tab} onChange={setTab} keepMounted={false}>
@@ -27,7 +29,9 @@ export function Acl() {
             </Tabs.Tab>
           ))}
           {!viewer && <Tabs.Tab value="file">{t("policy.file")}</Tabs.Tab>}
+          {dynsec && <Tabs.Tab value="dynsec">{t("dynsec.title")}</Tabs.Tab>}
         </Tabs.List>
+        <Tabs.Panel value="dynsec">{dynsec && <DynamicSecurity state={dynsec} />}</Tabs.Panel>
         <Tabs.Panel value="file">
           <AclFile />
         </Tabs.Panel>

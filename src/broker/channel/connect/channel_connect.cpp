@@ -156,6 +156,7 @@ void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::strin
     session.journal->created_after = world_.dispatcher.watermarks().checkpoint(now.mono);
   start_delivery_filter(world_, channel);
   guard_dead_letters(world_, channel);
+  apply_receive_rules(world_, channel);
   if (present) reauthorize(world_, channel, resumption, now);
   if (channel.left_behind && session.journal && !present) session.inflight.diverge(world_.random.next());
   announce_session(channel, packet.clean_start, erases);
@@ -531,6 +532,11 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
   const std::string_view topic = topic::rewritten(world_.config.rewrite_publish, will.topic,
                                                   {session.client_id, session.username}, rewritten);
   const std::string_view end = end_of(topic);
+  if (world_.access.is_reserved(end) || world_.access.is_reserved(end_of(will.topic))) {
+    return world_.observation.refusals.add(
+        {RefusalKind::publish, session.client_id, session.username, channel.peer->name, end},
+        "its will is dropped: $CONTROL is reserved for dynamic security");
+  }
   const std::string_view checked = topic::is_system(end) ? end : end_of(will.topic);
   if ((topic::is_system(checked) || !channel.zone->acl_deny_will_disconnect) &&
       !world_.access.may_leave_will(channel, session.client_id, session.username, checked,

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "base/hash.hpp"
+#include "broker/channel/publish/command_rights.hpp"
 #include "broker/channel/publish/hooking.hpp"
 #include "broker/channel/publish/publishing.hpp"
 #include "broker/channel/refusal_reasons.hpp"
@@ -75,7 +76,7 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   const PublishTarget target =
       checks_.locate({*channel.zone, {session.client_id, session.username}, &channel},
                      {topic, packet.qos, packet.retain}, now);
-  if (is_error(target.refusal)) return refuse(channel, packet, topic, target);
+  if (is_error(target.refusal)) return refuse(channel, packet, topic, target, now.mono);
   if (hooking_ != nullptr && hooking_->holds(channel, packet, target, now)) [[unlikely]]
     return std::nullopt;
   return accept(channel, packet, target, nullptr, now);
@@ -383,14 +384,39 @@ bool Publishing::answer_known(Channel& channel, const mqtt::Publish& packet) {
 }
 
 Verdict Publishing::refuse(Channel& channel, const mqtt::Publish& packet, std::string_view topic,
-                           const PublishTarget& target) {
+                           const PublishTarget& target, TimePoint now) {
   if (target.fatal != nullptr) return *target.fatal;
+  if (target.refusal == reserved_topic) return take_commands(channel, packet, topic, now);
   if (target.refusal == ReasonCode::not_authorized) {
     log_acl_denial(world_, channel, AclAction::publish, target.topic, {packet.qos, packet.retain});
     return forbid(channel, packet, topic);
   }
   log_refusal(channel, topic, to_string(PublishRefusal::invalid_delay));
   refuse(channel, packet, target.refusal);
+  return std::nullopt;
+}
+
+/// Commands contain passwords, so they never become messages.
+Verdict Publishing::take_commands(Channel& channel, const mqtt::Publish& packet, std::string_view topic,
+                                  TimePoint now) {
+  if (const std::string_view objection = objection_to_commands(channel, topic); !objection.empty()) {
+    log_refusal(channel, topic, objection);
+    return forbid(channel, packet, topic);
+  }
+  if (!world_.access.may_publish(channel, topic, {packet.qos, packet.retain})) {
+    log_acl_denial(world_, channel, AclAction::publish, topic, {packet.qos, packet.retain});
+    return forbid(channel, packet, topic);
+  }
+  Session& session = *channel.session;
+  PublishToken token;
+  if (packet.qos != QoS::at_most_once) {
+    if (packet.qos == QoS::exactly_once) session.awaiting_rel.insert(packet.packet_id, now, 0);
+    token = tokens_.next();
+    acknowledge(channel, {packet.packet_id, ack_type(packet.qos), ReasonCode::success, false});
+    tokens_.set_aside(token);
+  }
+  world_.node.admissions.run_commands(token, {session.client_id.str(), session.username.str(),
+                                              session.peername.str(), std::string(packet.payload)});
   return std::nullopt;
 }
 

@@ -81,8 +81,8 @@ RouteResult Publishing::emit(const RuleOutputs& outputs, PublishToken token, Now
 RouteResult Publishing::republish(const mqtt::MessagePtr& message, PublishToken token, Now now) {
   PublishTarget target{message->topic()};
   if (!checks_.take_delay(target, now)) {
-    world_.log.warning("message of '{}' dropped: '{}' is not a valid delayed topic", message->publisher(),
-                       message->topic());
+    world_.log.warning("message of '{}' dropped: '{}' is not a valid delayed topic, or is reserved",
+                       message->publisher(), message->topic());
     count_discard(world_.metrics, Discard::invalid_topic);
     return {};
   }

@@ -34,8 +34,8 @@ void Publishing::submit_now(mqtt::MessageParts parts, Origin origin, Completion 
   const topic::Attributes attributes = deferred ? take_publisher_attributes(parts) : topic::Attributes();
   PublishTarget target{parts.topic};
   if (!checks_.take_delay(target, now)) {
-    world_.log.info("message of client '{}' dropped: '{}' is not a valid delayed topic", parts.publisher,
-                    parts.topic);
+    world_.log.info("message of client '{}' dropped: '{}' is not a valid delayed topic, or is reserved",
+                    parts.publisher, parts.topic);
     if (!has_caller(origin)) discard(Discard::invalid_topic);
     return done(PublishRefusal::invalid_delay);
   }

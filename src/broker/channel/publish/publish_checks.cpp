@@ -42,7 +42,7 @@ inline bool end_connection(PublishTarget& target, const PublishChecks::Listener*
 PublishTarget PublishChecks::locate(const Publisher& publisher, const PublishHeader& header, Now now,
                                     const Listener* listener) {
   Way way{publisher, header, now, listener, {.topic = header.topic}};
-  const bool goes_on = keeps_limits(way) && is_delayed_well(way) && is_allowed(way) &&
+  const bool goes_on = keeps_limits(way) && has_usable_prefix(way) && is_allowed(way) &&
                        is_rewritten_well(way) && is_mounted_well(way);
   if (goes_on && listener != nullptr) tell_step(*listener, "topic", true, "{}", way.target.topic);
   return way.target;
@@ -58,23 +58,30 @@ inline bool PublishChecks::keeps_limits(Way& way) {
 }
 
 bool PublishChecks::take_delay(PublishTarget& target, Now now) const {
-  if (!topic::is_delayed(target.topic) || !world_.config.delayed) return true;
+  if (!topic::is_delayed(target.topic) || !world_.config.delayed)
+    return !world_.access.is_reserved(target.topic);
   // A rewrite rule may delay a message that its client has already delayed; the delays then add up.
   const WallMillis from = target.due.value_or(now.wall);
   const auto delayed = topic::parse_delayed(target.topic, from);
   if (!delayed) return false;
   target.topic = delayed->topic;
   target.due = target.due ? std::max(from, delayed->due) : delayed->due;
-  return true;
+  return !world_.access.is_reserved(target.topic);
 }
 
-inline bool PublishChecks::is_delayed_well(Way& way) const {
+inline bool PublishChecks::has_usable_prefix(Way& way) const {
   const std::string_view said = way.target.topic;
-  if (!topic::is_delayed(said)) return true;
+  if (!said.starts_with('$')) [[likely]]
+    return true;
   const bool ok = take_delay(way.target, way.now);
-  if (!ok) way.target.refusal = ReasonCode::topic_name_invalid;
+  if (!ok)
+    way.target.refusal =
+        world_.access.is_reserved(way.target.topic) ? reserved_topic : ReasonCode::topic_name_invalid;
   if (way.listener == nullptr) return ok;
-  if (!ok) {
+  if (way.target.refusal == reserved_topic) {
+    tell_step(*way.listener, "topic", false, "'{}' is reserved for dynamic security, and is not routed",
+              way.target.topic);
+  } else if (!ok) {
     tell_step(*way.listener, "topic", false, "'{}' is not $delayed/<seconds>/<topic> (module.delayed)", said);
   } else if (way.target.topic != said) {
     tell_step(*way.listener, "delay", true, "delayed by {} s (module.delayed)",
@@ -121,7 +128,7 @@ inline bool PublishChecks::is_rewritten_well(Way& way) {
               way.target.topic);
   }
   // A rewrite rule may have added the delay.
-  if (!is_delayed_well(way)) return false;
+  if (!has_usable_prefix(way)) return false;
   const std::string_view topic = way.target.topic;
   // The final topic may be one that the client supplied.
   if (!topic::is_system(topic) || way.publisher.channel == nullptr || may_publish(way, topic)) return true;

@@ -25,6 +25,9 @@ struct PublishHeader {
   bool retain = false;
 };
 
+/// PublishTarget::refusal of a topic for which Access::is_reserved() holds.
+inline constexpr mqtt::ReasonCode reserved_topic = mqtt::ReasonCode::implementation_specific_error;
+
 /// Where a message goes, or why it is refused.
 struct PublishTarget {
   std::string_view topic;
@@ -45,7 +48,8 @@ class PublishChecks {
   /// The result's topic is valid until the next call. With a listener this is a dry run: nothing is counted.
   PublishTarget locate(const Publisher& publisher, const PublishHeader& header, Now now,
                        const Listener* listener = nullptr);
-  /// Strips `$delayed/<when>/` from the topic. False: the time or the target topic is missing or invalid.
+  /// Strips `$delayed/<when>/` from the topic. False: the time or the target topic is missing, invalid or
+  /// reserved.
   bool take_delay(PublishTarget& target, Now now) const;
 
  private:
@@ -60,7 +64,7 @@ class PublishChecks {
 
   // Each returns false if the message goes no further.
   static bool keeps_limits(Way& way);
-  bool is_delayed_well(Way& way) const;
+  bool has_usable_prefix(Way& way) const;
   bool is_allowed(Way& way);
   bool is_rewritten_well(Way& way);
   bool is_mounted_well(Way& way);

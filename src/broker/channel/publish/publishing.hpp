@@ -151,8 +151,11 @@ class Publishing {
   bool answer_known(Channel& channel, const mqtt::Publish& packet);
   /// Refuses a message that PublishChecks has rejected.
   Verdict refuse(Channel& channel, const mqtt::Publish& packet, std::string_view topic,
-                 const PublishTarget& target);
+                 const PublishTarget& target, TimePoint now);
   [[gnu::cold]] void log_refusal(const Channel& channel, std::string_view topic, std::string_view reason);
+  /// For a PUBLISH that leads to a reserved topic. `topic` is as the client wrote it.
+  [[gnu::cold]] Verdict take_commands(Channel& channel, const mqtt::Publish& packet, std::string_view topic,
+                                      TimePoint now);
   /// The ACL denies the message.
   Verdict forbid(Channel& channel, const mqtt::Publish& packet, std::string_view topic);
   /// For traces and topic metrics.

@@ -224,10 +224,8 @@ bool Subscribing::any_forbidden(Channel& channel, const mqtt::Subscribe& packet)
         const std::string_view filter =
             shared ? acl_filter_of(*shared, world_.queues.get(), channel.session->mountpoint())
                    : wanted.filter;
-        if (!topic::is_valid_filter(filter) || world_.access.may_subscribe(channel, filter, wanted.qos))
-          return false;
-        log_acl_denial(world_, channel, AclAction::subscribe, filter, {wanted.qos});
-        return true;
+        return topic::is_valid_filter(filter) &&
+               !authorize_subscription(world_, channel, filter, wanted.qos, shared ? wanted.filter : "");
       });
 }
 
@@ -278,8 +276,8 @@ Verdict Subscribing::check_available(const Channel& channel, const mqtt::Subscri
   return std::nullopt;
 }
 
-ReasonCode Subscribing::check(const Session& session, std::string_view filter, mqtt::QoS qos, bool shared,
-                              Pending& pending) {
+ReasonCode Subscribing::check(const Session& session, std::string_view filter, mqtt::QoS qos,
+                              std::string_view group, Pending& pending) {
   const Config& config = *session.zone;
   if (!topic::is_valid_filter(filter)) return ReasonCode::topic_filter_invalid;
   if (topic::has_more_levels(filter, config.topic_levels_max)) {
@@ -291,10 +289,9 @@ ReasonCode Subscribing::check(const Session& session, std::string_view filter, m
     return ReasonCode::wildcard_subscriptions_not_supported;
   }
   // A group's message goes to one member only, so filtering it there would take it from the others.
-  if (!shared && filters_deliveries(session)) return ReasonCode::success;
+  if (group.empty() && filters_deliveries(session)) return ReasonCode::success;
   if (!is_granted_automatically(world_.config, session, filter) &&
-      !world_.access.may_subscribe(*world_.channels.find(session.conn), filter, qos)) {
-    log_acl_denial(world_, *world_.channels.find(session.conn), AclAction::subscribe, filter, {qos});
+      !authorize_subscription(world_, *world_.channels.find(session.conn), filter, qos, group)) {
     return ReasonCode::not_authorized;
   }
   return ReasonCode::success;
@@ -317,7 +314,7 @@ ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wa
 
 ReasonCode Subscribing::add(Session& session, const mqtt::Subscription& wanted, std::uint32_t subscription_id,
                             SubscribeToken token, Pending& pending, std::vector<SubscribeFilter>& filters) {
-  const ReasonCode refusal = check(session, wanted.filter, wanted.qos, /*shared=*/false, pending);
+  const ReasonCode refusal = check(session, wanted.filter, wanted.qos, /*group=*/{}, pending);
   if (refusal != ReasonCode::success) return refusal;
   const auto real = real_filter(session, wanted.filter);
   if (!real) return ReasonCode::topic_filter_invalid;
@@ -354,7 +351,7 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
   }
   const QueueCatalog* queues = world_.queues.get();
   const ReasonCode refusal = check(session, acl_filter_of(*shared, queues, session.mountpoint()), wanted.qos,
-                                   /*shared=*/true, pending);
+                                   wanted.filter, pending);
   if (refusal != ReasonCode::success) return refusal;
   const DeclaredQueue* queue = queues == nullptr ? nullptr : queues->named_by(*shared, session.mountpoint());
   std::string name = queue != nullptr ? consumer_group(*queue) : real_group(session, *shared);

@@ -26,8 +26,34 @@ class AclDeliveryFilter final : public DeliveryFilter {
   ClientAclPtr acl_;
 };
 
+/// The same for AclAction::receive, in addition to the check of SUBSCRIBE.
+class ReceiveFilter final : public DeliveryFilter {
+ public:
+  ReceiveFilter(World& world, Channel& channel, std::unique_ptr<DeliveryFilter> next)
+      : world_(world), acl_(world.access.read_acl(channel)), next_(std::move(next)) {}
+
+  bool allows(const Session& session, std::string_view topic) override {
+    if (next_ && !next_->allows(session, topic)) return false;
+    if (session.online) acl_ = world_.access.read_acl(*world_.channels.find(session.conn));
+    return acl_ && (acl_->may_receive(topic) || is_granted_automatically(world_.config, session, topic));
+  }
+  bool applies_acl() const override { return false; }
+
+ private:
+  World& world_;
+  ClientAclPtr acl_;
+  std::unique_ptr<DeliveryFilter> next_;
+};
+
+bool needs_receive_filter(const Channel& channel) {
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  return cached_auth != nullptr && channel.zone->enable_acl &&
+         std::ranges::any_of(cached_auth->rights.layers, has_receive_rules, &AclLayer::rules);
+}
+
 bool needs_delivery_filter(const Channel& channel) {
-  return channel.zone->acl_filter_delivery && channel.zone->enable_acl && !asks_per_topic(channel);
+  return channel.zone->acl_filter_delivery && channel.zone->enable_acl && !asks_per_topic(channel) &&
+         !needs_receive_filter(channel);
 }
 
 bool has_assigned_mountpoint(const Channel& channel) {
@@ -131,7 +157,44 @@ void revoke_messages(World& world, Session& session, Now now) {
   if (session.journal) world.journal.change_window(session, Urgency::urgent);
 }
 
+void leave_unreadable_groups(World& world, Channel& channel) {
+  Session& session = *channel.session;
+  if (!session.shared) return;
+  std::vector<std::string> names;
+  for (const SharedRef& ref : *session.shared) {
+    std::string_view filter = without_group(ref.group->name->text());
+    filter.remove_prefix(session.view->hidden(filter));
+    if (world.access.may_receive(channel, filter) || is_granted_automatically(world.config, session, filter))
+      continue;
+    log_acl_denial(world, channel, AclAction::receive, filter, {});
+    names.emplace_back(ref.group->name->text());
+  }
+  for (const std::string& name : names) revoke_subscription(world, session, name);
+  if (!names.empty() && world.consumers != nullptr) world.consumers->groups_changed(session);
+}
+
 }  // namespace
+
+bool authorize_subscription(World& world, Channel& channel, std::string_view filter, mqtt::QoS qos,
+                            std::string_view group) {
+  const std::string_view subject = group.empty() ? filter : world.access.subject_of(channel, group, filter);
+  if (!world.access.may_subscribe(channel, subject, qos)) {
+    log_acl_denial(world, channel, AclAction::subscribe, subject, {qos});
+    return false;
+  }
+  if (group.empty() || world.access.may_receive(channel, filter)) return true;
+  log_acl_denial(world, channel, AclAction::receive, filter, {});
+  return false;
+}
+
+void apply_receive_rules(World& world, Channel& channel) {
+  if (!needs_receive_filter(channel)) return;
+  Session& session = *channel.session;
+  if (!session.view) session.view = std::make_unique<TopicView>();
+  if (!std::exchange(authorization_of(channel)->has_receive_filter, true))
+    session.view->filter = std::make_unique<ReceiveFilter>(world, channel, std::move(session.view->filter));
+  leave_unreadable_groups(world, channel);
+}
 
 bool is_granted_automatically(const Config& config, const Session& session, std::string_view wanted) {
   const topic::ClientNames names{session.client_id, session.username};
@@ -185,7 +248,10 @@ std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mo
 bool may_inherit_subscription(World& world, const Session& session, std::string_view filter, mqtt::QoS qos) {
   if (session.online && filters_deliveries(session) && !topic::is_shared(filter))
     return filter.starts_with(session.mountpoint());
-  return acl_allows_reading(world, session, without_group(filter), qos);
+  if (!session.online) return false;
+  Channel& channel = *world.channels.find(session.conn);
+  return acl_allows_reading(world, session, world.access.subject_of(channel, filter, without_group(filter)),
+                            qos);
 }
 
 bool may_inherit_message(World& world, Session& session, const Outgoing& outgoing) {

@@ -28,6 +28,10 @@ Resumption resumption_of(World& world, const Channel& channel, std::string_view 
 /// The session's filters as ACL rules see them: without group and mountpoint.
 std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mountpoint);
 
+/// The ACL check of SUBSCRIBE, which logs a denial. `group`: a shared subscription as the client wrote it.
+bool authorize_subscription(World& world, Channel& channel, std::string_view filter, mqtt::QoS qos,
+                            std::string_view group);
+
 /// `filter` is as the session stores it.
 void revoke_subscription(World& world, Session& session, const std::string& filter);
 /// Removes from the channel's session what its client may not have. Called before anything is sent to it.
@@ -48,6 +52,9 @@ bool is_below_mountpoint(std::string_view filter, std::string_view mountpoint);
 
 /// Applies acl_filter_delivery to a client that has just connected.
 void start_delivery_filter(World& world, Channel& channel);
+/// Filters deliveries by AclAction::receive if the client has such rules, and removes it from groups whose
+/// messages it would have to drop. Called whenever it gets its rights.
+void apply_receive_rules(World& world, Channel& channel);
 inline bool filters_deliveries(const Session& session) {
   return session.view && session.view->filter && session.view->filter->applies_acl();
 }

@@ -107,8 +107,9 @@ class Subscribing {
   void count_refusals(const std::vector<mqtt::ReasonCode>& codes);
   void trace(const Session& session, const mqtt::Subscribe& packet,
              std::span<const mqtt::ReasonCode> codes) const;
-  mqtt::ReasonCode check(const Session& session, std::string_view filter, mqtt::QoS qos, bool shared,
-                         Pending& pending);
+  /// `group`: a shared subscription as the client wrote it; otherwise empty.
+  mqtt::ReasonCode check(const Session& session, std::string_view filter, mqtt::QoS qos,
+                         std::string_view group, Pending& pending);
   bool at_limit(const Session& session) const;
   mqtt::ReasonCode refuse_more(const Session& session, Pending& pending);
   /// The options of a subscription, including those that MQTT 3 clients cannot specify.

@@ -1,0 +1,21 @@
+#pragma once
+// The requests and responses of mosquitto-go-auth's HTTP backend.
+
+#include <string>
+#include <string_view>
+
+#include "http/message.hpp"
+#include "node/access/auth_backend.hpp"
+
+namespace meshmq::access::go_auth {
+
+/// Of the values of auth.http.response_format.
+inline constexpr std::string_view format_prefix = "go_auth_";
+
+/// The letters of the values that request_body() sends. About::rules is the request for a superuser.
+std::string request_placeholders(node::AuthQuestion::About about);
+std::string request_body(const node::AuthQuestion& question, bool as_json);
+node::AuthAnswer read_response(node::AuthQuestion::About about, const http::Response& response,
+                               std::string_view format);
+
+}  // namespace meshmq::access::go_auth

@@ -1,0 +1,31 @@
+#include "config/translate/mosquitto_plugin.hpp"
+
+namespace meshmq::config {
+
+namespace {
+
+PluginSettings translate_dynamic_security(const MosquittoOptions& options) {
+  const std::string file = options.value("config_file");
+  if (file.empty()) return {.obstacle = "plugin_opt_config_file is not set"};
+  PluginSettings result{.settings = {{"auth.dynsec.enable", "true"}, {"auth.dynsec.bootstrap_file", file}},
+                        .backends = {"dynsec"}};
+  result.notes.push_back(
+      file + " is loaded once into an empty cluster, and is never written (docs/secure/dynamic-security.md)");
+  if (options.find("password_init_file") != nullptr)
+    result.notes.emplace_back(
+        "plugin_opt_password_init_file is not read: create a missing file with `mosquitto_ctrl dynsec init`");
+  return result;
+}
+
+}  // namespace
+
+PluginSettings translate_plugin(const MosquittoConf& conf, const MosquittoLine& plugin) {
+  const auto found = conf.plugin_options.find(plugin.origin);
+  const MosquittoOptions options = found == conf.plugin_options.end() ? MosquittoOptions() : found->second;
+  const std::string file = plugin.value.substr(plugin.value.find_last_of("/\\") + 1);
+  if (file.find("dynamic_security") != std::string::npos) return translate_dynamic_security(options);
+  if (file.find("go-auth") != std::string::npos) return translate_go_auth(options);
+  return {.obstacle = "the plugin controlled authentication or authorization and is not supported"};
+}
+
+}  // namespace meshmq::config

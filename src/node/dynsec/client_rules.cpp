@@ -1,0 +1,135 @@
+#include "node/dynsec/client_rules.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "broker/acl/message_filter.hpp"
+#include "topic/control_topic.hpp"
+#include "topic/filter.hpp"
+
+namespace meshmq::node::dynsec {
+
+namespace {
+
+using broker::AclAction;
+
+/// `%c` and `%u` stand for whole levels. Nothing: the rule does not apply to this client.
+std::optional<std::string> with_client_names(const Acl& acl, const topic::ClientNames& names) {
+  std::string filter;
+  for (std::size_t begin = 0; begin <= acl.topic.size();) {
+    std::string_view level = std::string_view(acl.topic).substr(begin, acl.topic.find('/', begin) - begin);
+    const bool is_first = begin == 0;
+    begin += level.size() + 1;
+    if (level == "%c" || level == "%u") {
+      level = level == "%c" ? names.client_id : names.username;
+      const bool widens =
+          level.find_first_of("/+#") != std::string_view::npos || (is_first && level.starts_with('$'));
+      if (level.empty() || (acl.allow && widens)) return std::nullopt;
+    }
+    filter.append(is_first ? "" : "/").append(level);
+  }
+  return filter;
+}
+
+AclAction action_of_type(AclType type) {
+  if (type == AclType::send) return AclAction::publish;
+  return type == AclType::receive ? AclAction::receive : AclAction::subscribe;
+}
+
+broker::AclRule denial(AclAction action, char mark, std::string_view filter, std::string part) {
+  return {.action = action, .topics = {{mark + std::string(filter)}}, .part = std::move(part)};
+}
+
+broker::AclRule control_denial(AclAction action) {
+  return denial(action, broker::text_prefix, "$CONTROL", "the default");
+}
+
+class RuleCollector {
+ public:
+  RuleCollector(const Directory& directory, const topic::ClientNames& names)
+      : directory_(directory), names_(names) {
+    // A node of an earlier version routes commands like any message.
+    rules_.push_back(
+        denial(AclAction::receive, broker::message_filter, topic::command_topic, "the commands"));
+  }
+
+  void add_client(const Entity& client) {
+    add_roles(client, {});
+    for (const Link& link : client.groups) {
+      if (const Entity* group = directory_.find(Kind::group, link.name))
+        add_roles(*group, " of group '" + link.name + "'");
+    }
+  }
+
+  std::optional<broker::AclRules> finish() {
+    if (count_ > client_rules_max) return std::nullopt;
+    for (const AclType type : {AclType::send, AclType::receive, AclType::subscribe_pattern}) {
+      const bool allow = std::ranges::any_of(directory_.defaults().acls,
+                                             [&](const Acl& acl) { return acl.type == type && acl.allow; });
+      if (allow) rules_.push_back(control_denial(action_of_type(type)));
+      rules_.push_back(
+          {.allow = allow, .action = action_of_type(type), .everywhere = true, .part = "the default"});
+    }
+    rules_.shrink_to_fit();
+    return std::move(rules_);
+  }
+
+ private:
+  void deny_if_disabled(const Entity& entity) {
+    if (!entity.disabled) return;
+    for (const AclAction action : {AclAction::pubsub, AclAction::receive})
+      rules_.push_back({.action = action, .everywhere = true, .part = "a disabled entry"});
+  }
+
+  void add_roles(const Entity& holder, const std::string& through) {
+    deny_if_disabled(holder);
+    for (const Link& link : holder.roles) {
+      const Entity* role = directory_.find(Kind::role, link.name);
+      if (role == nullptr || !seen_.insert(link.name).second) continue;
+      count_ += role->acls.size();
+      if (count_ > client_rules_max) return;
+      deny_if_disabled(*role);
+      const std::string part = "role '" + link.name + "'" + through;
+      if (!role->allows_wildcards)
+        rules_.push_back(denial(AclAction::subscribe, broker::any_wildcard, "+ or #", part));
+      for (const Acl& acl : role->acls) add_acl(acl, part);
+    }
+  }
+
+  void add_acl(const Acl& acl, const std::string& part) {
+    if (acl.type >= AclType::unsubscribe_literal) return;
+    // createRole accepts any text, but a slip such as `a/#/b` must not allow `a/#`.
+    if (acl.allow && !topic::is_valid_filter(acl.topic)) return;
+    broker::AclTopic where{acl.topic, acl.type == AclType::subscribe_literal};
+    if (!where.exact) {
+      const auto filter = with_client_names(acl, names_);
+      if (!filter) return;
+      where.filter =
+          (acl.type == AclType::subscribe_pattern ? broker::covering_filter : broker::message_filter) +
+          *filter;
+    }
+    rules_.push_back(
+        {.allow = acl.allow, .action = action_of_type(acl.type), .topics = {std::move(where)}, .part = part});
+  }
+
+  const Directory& directory_;
+  const topic::ClientNames names_;
+  broker::AclRules rules_;
+  std::set<std::string_view> seen_;
+  std::size_t count_ = 0;
+};
+
+}  // namespace
+
+std::optional<broker::AclRules> rules_of(const Directory& directory, const topic::ClientNames& names) {
+  const bool is_anonymous = names.username.empty();
+  const Entity* client = is_anonymous ? directory.find(Kind::setting, anonymous_setting)
+                                      : directory.find(Kind::client, names.username);
+  if (client == nullptr && !is_anonymous) return broker::AclRules{control_denial(AclAction::pubsub)};
+  RuleCollector collector(directory, names);
+  if (client != nullptr) collector.add_client(*client);
+  return collector.finish();
+}
+
+}  // namespace meshmq::node::dynsec
