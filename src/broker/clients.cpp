@@ -9,6 +9,7 @@
 #include "broker/access_review.hpp"
 #include "broker/channel/passes.hpp"
 #include "broker/channel/world.hpp"
+#include "broker/client_problems.hpp"
 
 namespace meshmq::broker {
 
@@ -167,6 +168,10 @@ Stats Clients::stats() const {
     of_lanes += world_.sessions.find(lane)->subscriptions.size();
   return {world_.connected_count, world_.sessions.size() - lanes,
           world_.subscriptions.size() - of_lanes + world_.groups.size(), world_.groups.size()};
+}
+
+void Clients::find_problems(Now now, std::function<void(const ClientProblems&)> done) {
+  find_client_problems(world_, now, std::move(done));
 }
 
 void Clients::movable_sessions(std::function<void(Movable, bool)> take, Now now) {

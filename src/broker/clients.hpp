@@ -10,6 +10,7 @@
 #include "broker/access_findings.hpp"
 #include "broker/channel/connect/closing.hpp"
 #include "broker/channel/subscribe/subscribing.hpp"
+#include "broker/contract/client_history.hpp"
 #include "broker/contract/client_info.hpp"
 
 namespace meshmq::broker {
@@ -33,6 +34,7 @@ class Clients {
                                               const Selection& selection = {},
                                               ListingProgress* progress = nullptr) const;
   Stats stats() const;
+  void find_problems(Now now, std::function<void(const ClientProblems&)> done);
   bool has_session(std::string_view client_id) const;
   /// The lanes, and the offline sessions without a pending will: their client ids and queued bytes.
   using Movable = std::vector<std::pair<std::string, std::size_t>>;

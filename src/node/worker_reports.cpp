@@ -35,6 +35,14 @@ void WorkerReports::handle(const Query& query, Now now) {
     case QueryKind::refusals:
       reply.refusals = observation.refusals.list(query.client_id);
       break;
+    case QueryKind::connections:
+      reply.connections = observation.connections.list(query.client_id);
+      break;
+    case QueryKind::client_problems:
+      return clients.find_problems(now, [this, reply](const broker::ClientProblems& problems) mutable {
+        reply.problems = problems;
+        worker_.ports.to_control(std::make_unique<QueryReply>(std::move(reply)));
+      });
     case QueryKind::topic_counts:
       reply.topics = observation.topics.report();
       break;
@@ -90,6 +98,7 @@ void WorkerReports::count(QueryReply& reply) {
   reply.stats = worker_.broker.clients().stats();
   reply.metrics = worker_.broker.metrics();
   routing_.count_discards(reply.metrics);
+  reply.metrics.client_history_displaced = worker_.broker.observation().connections.displaced();
   reply.metrics.messages_forward = links.counters().sent;
   reply.metrics.messages_forward_received = links.counters().received;
   reply.times = std::make_shared<const WorkerTimes>(WorkerTimes{worker_.broker.observation().delivery,

@@ -35,6 +35,7 @@ constexpr MetricHelp counter_texts[] = {
     {"client.connect", "CONNECT packets received"},
     {"client.connected", "Clients that connected successfully"},
     {"client.disconnected", "Connected clients that disconnected, for any reason"},
+    {"client.history.displaced", "Records of ended connections that newer ones have overwritten"},
     {"client.subscribe", "SUBSCRIBE packets received"},
     {"client.too_slow", "Slow subscribers disconnected after holding up publishers for slow_client_wait"},
     {"client.unsubscribe", "UNSUBSCRIBE packets received"},

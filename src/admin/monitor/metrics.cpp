@@ -40,6 +40,7 @@ constexpr Named table[] = {
     {"client.connect", &M::packets_connect_received},
     {"client.connected", &M::client_connected},
     {"client.disconnected", &M::client_disconnected},
+    {"client.history.displaced", &M::client_history_displaced},
     {"client.subscribe", &M::packets_subscribe_received},
     {"client.too_slow", &M::client_too_slow},
     {"client.unsubscribe", &M::packets_unsubscribe_received},

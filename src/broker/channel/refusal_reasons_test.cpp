@@ -90,7 +90,8 @@ TEST(RefusalReasons, CountDroppedMessagesAndOutliveTheSession) {
   h.connect("b").publishes("1", "x", 1).publishes("2", "x", 1).publishes("3", "x", 1);
   h.advance(std::chrono::seconds(12));
   EXPECT_EQ(refusals_of(h), lines("delivery 2 x2: oldest message of a full queue (zone.*.max_mqueue_len)",
-                                  "delivery  x1: its session ended before it was acknowledged"));
+                                  "delivery  x1: its session ended before it was acknowledged: it expired "
+                                  "after 10 s offline (the client's Session Expiry Interval)"));
 }
 
 TEST(RefusalReasons, SayWhoEndedAConnection) {

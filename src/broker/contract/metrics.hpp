@@ -99,6 +99,7 @@ struct Metrics {
   std::uint64_t client_connected = 0;
   std::uint64_t client_too_slow = 0;  ///< slow subscribers that were disconnected
   std::uint64_t client_disconnected = 0;
+  std::uint64_t client_history_displaced = 0;  ///< see ConnectionLog
   std::uint64_t session_created = 0;
   std::uint64_t session_resumed = 0;
   std::uint64_t session_takeovered = 0;

@@ -10,7 +10,9 @@
 #include "base/time.hpp"
 #include "broker/contract/discards.hpp"
 #include "broker/contract/slow_subscribers.hpp"
+#include "broker/observe/connection_log.hpp"
 #include "broker/observe/events.hpp"
+#include "broker/observe/expired_sessions.hpp"
 #include "broker/observe/refusal_log.hpp"
 #include "broker/observe/taps.hpp"
 #include "broker/observe/topic_metrics.hpp"
@@ -40,6 +42,8 @@ class Observation {
   /// From publish to sending, for clients that were connected throughout.
   Histogram delivery;
   RefusalLog refusals;
+  ConnectionLog connections;
+  ExpiredSessions expired;
 
   void watch(TracesPtr traces, const std::vector<std::string>& watched_topics) {
     tracing.set(std::move(traces));

@@ -15,6 +15,7 @@
 #include "base/strong_id.hpp"
 #include "broker/acl/access_policy.hpp"
 #include "broker/contract/admission.hpp"
+#include "broker/contract/client_history.hpp"
 #include "broker/contract/client_info.hpp"
 #include "broker/contract/flapping.hpp"
 #include "broker/contract/memory_use.hpp"
@@ -148,6 +149,8 @@ struct QueryReply {
   std::vector<broker::TopicCounts> topics{};
   std::vector<broker::ExplainStep> steps{};
   std::vector<broker::RefusalRecord> refusals{};
+  std::vector<broker::EndedConnection> connections{};
+  broker::ClientProblems problems{};
   bool done = false;                                    ///< a kick, subscribe or unsubscribe found its client
   mqtt::ReasonCode reason = mqtt::ReasonCode::success;  ///< the result of a subscribe or unsubscribe
 };
@@ -397,6 +400,8 @@ enum class QueryKind : std::uint8_t {
   read_tap,
   topic_counts,
   refusals,
+  connections,
+  client_problems,
   explain_publish,
   explain_link,
   explain_delivery,
@@ -406,7 +411,7 @@ enum class QueryKind : std::uint8_t {
 struct Query {
   QueryId query;
   QueryKind kind = QueryKind::stats;
-  std::string client_id;  ///< for kick, subscribe, unsubscribe, refusals and explain_delivery
+  std::string client_id;  ///< for kick, subscribe, unsubscribe, refusals, connections and explain_delivery
   std::string filter{};   ///< for subscribe and unsubscribe; of explain_*: the topic
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   bool no_local = false;  ///< for subscribe, as are the next two

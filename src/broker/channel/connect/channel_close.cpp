@@ -64,19 +64,20 @@ std::string disconnection_reason(CloseReason close, ReasonCode reason, std::stri
 void Closing::close(Channel& channel, CloseReason close, ReasonCode reason, Now now, std::string_view text,
                     std::string_view cause) {
   const bool connected = channel.state == ChannelState::connected;
+  const bool replaced = close == CloseReason::taken_over || close == CloseReason::discarded;
+  channel.end = why(close, reason);
   if (connected) {
     const std::string logged = disconnection_reason(close, reason, cause.empty() ? text : cause);
     if (!logged.empty())
       world_.observation.refusals.add(refusal_of(RefusalKind::disconnect, *channel.session), logged);
+    world_.observation.connections.add(*channel.session, channel.end, logged, replaced, now);
   }
-  channel.end = why(close, reason);
   trace_end(channel, text.empty() ? mqtt::to_string(reason) : text);
   withdraw(channel);
   if (connected) world_.sender.disconnect(channel, reason, text);
   channel.state = ChannelState::closed;
   world_.timers.disarm(channel.conn);
   world_.output.close(channel.conn, close);
-  const bool replaced = close == CloseReason::taken_over || close == CloseReason::discarded;
   const auto if_over = replaced ? SessionEnd::discarded : SessionEnd::terminated;
   const bool by_others = replaced || close == CloseReason::kicked || close == CloseReason::evacuated ||
                          close == CloseReason::contested || close == CloseReason::shutting_down;
@@ -115,6 +116,7 @@ Verdict Closing::handle(Channel& channel, const mqtt::Disconnect& packet, Now no
   channel.state = ChannelState::closed;
   channel.end = why(CloseReason::normal, packet.reason);
   trace_end(channel, "the client sent DISCONNECT");
+  world_.observation.connections.add(*channel.session, channel.end, now);
   world_.timers.disarm(channel.conn);
   world_.output.close(channel.conn, CloseReason::normal);
   count_end(channel, now);
@@ -153,6 +155,7 @@ void Closing::lost(Channel& channel, Now now) {
   world_.timers.disarm(channel.conn);
   if (channel.state == ChannelState::connected) {
     trace_end(channel, "the connection closed without DISCONNECT");
+    world_.observation.connections.add(*channel.session, channel.end, now);
     count_end(channel, now);
     life_.detach(channel, WillAction::publish, SessionEnd::terminated, now);
   }

@@ -41,6 +41,19 @@ std::size_t count_undelivered(Session& session) {
   return count;
 }
 
+void report_undelivered(World& world, const Session& session, std::size_t count, Now now) {
+  if (session.kind != SessionKind::client || !session.has_expired(now.mono))
+    return world.observation.dropped(session, {}, Discard::session_ended, count);
+  world.observation.expired.add(session, session.zone == nullptr ? 0 : world.zones.index_of(*session.zone),
+                                now.mono);
+  world.observation.refusals.add(
+      refusal_of(RefusalKind::delivery, session, {}, count),
+      fmt::format("{}: it expired after {} s offline ({})", explanation(Discard::session_ended),
+                  session.expiry_s,
+                  session.version == mqtt::Version::v5 ? "the client's Session Expiry Interval"
+                                                       : "zone.*.session_expiry_interval"));
+}
+
 /// Calls visit(filter, options), also for shared subscriptions.
 template <class Visit>
 void for_each_subscription(const Session& session, Visit&& visit) {
@@ -211,8 +224,7 @@ void SessionLife::end(Session& session, SessionEnd how, Now now) {
   give_back(take_unacknowledged(session));
   const std::size_t undelivered = how == SessionEnd::failed_over ? 0 : paged + count_undelivered(session);
   count_discard(world_.metrics, Discard::session_ended, undelivered);
-  if (undelivered != 0 && session.expiry_s != 0)
-    world_.observation.dropped(session, {}, Discard::session_ended, undelivered);
+  if (undelivered != 0 && session.expiry_s != 0) report_undelivered(world_, session, undelivered, now);
   publish_will(session, now);
   if (done && !session.has_waiting() && !session.retained_backlog) {
     world_.sessions.destroy(session);
