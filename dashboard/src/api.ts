@@ -127,8 +127,8 @@ export const put = <T = undefined>(target: string, body: unknown = {}) => call<T
 export const remove = <T = undefined>(target: string, query?: Query) =>
   call<T>("DELETE", target, query ? { query } : {});
 
-export async function download(target: string, name: string): Promise<void> {
-  const response = await raw("GET", target);
+export async function download(target: string, name: string, method = "GET"): Promise<void> {
+  const response = await raw(method, target);
   if (!response.ok) throw refusal(response, await response.text());
   save(await response.blob(), name);
 }

@@ -1,3 +1,4 @@
+import { enDiagnosis } from "./en_diagnosis";
 import { enDrops } from "./en_drops";
 import { enParams } from "./en_params";
 import { enDynsec } from "./en_dynsec";
@@ -125,8 +126,6 @@ export const en = {
   "overview.split": "Network partition: the nodes disagree about which members are running.",
   "overview.forwarded": "Forwarded between nodes",
   "overview.graph": "Nodes and their links",
-  "overview.anonymous": "Anonymous clients can connect from other hosts ({listeners}).",
-  "overview.anonymousRemedy": "Set allow_anonymous to false.",
   "overview.waiting": "Waiting for data.",
   "safety.title": "Data safety",
   "safety.attention": "Needs attention",
@@ -621,6 +620,7 @@ export const en = {
   "sinks.deleteHelp":
     "Delete the resource {id}? This is refused while an enabled rule uses it or it has a backlog.",
 
+  ...enDiagnosis,
   ...enDrops,
   ...enParams,
   ...enDynsec,

@@ -1,5 +1,6 @@
 import type { en } from "./en";
 
+import { zhDiagnosis } from "./zh_diagnosis";
 import { zhDrops } from "./zh_drops";
 import { zhParams } from "./zh_params";
 import { zhDynsec } from "./zh_dynsec";
@@ -126,8 +127,6 @@ export const zh: Record<keyof typeof en, string> = {
   "overview.split": "集群已分裂：各节点看到的成员不同。",
   "overview.forwarded": "节点间转发",
   "overview.graph": "节点及其链路",
-  "overview.anonymous": "匿名客户端可以从其他主机连接（{listeners}）。",
-  "overview.anonymousRemedy": "请将 allow_anonymous 设为 false。",
   "overview.waiting": "等待首批数据。",
   "safety.title": "数据安全",
   "safety.attention": "需要处理",
@@ -606,6 +605,7 @@ export const zh: Record<keyof typeof en, string> = {
   "sinks.discardHelp": "等待写入 {id} 的所有记录（上次刷新时为 {n} 条）将被删除，不再投递。此操作无法撤销。",
   "sinks.deleteHelp": "删除资源 {id}？若有已启用的规则在使用它，或它仍有积压，删除会被拒绝。",
 
+  ...zhDiagnosis,
   ...zhDrops,
   ...zhParams,
   ...zhDynsec,

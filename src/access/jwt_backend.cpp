@@ -161,9 +161,6 @@ class JwtBackend final : public node::AuthBackend {
             .secrets = from_username_ ? "uP" : "P"};
   }
   void start() override {
-    if (context_.settings.text("secret") == "emqxsecret")
-      context_.log.warning(
-          "auth.jwt.secret is EMQ X's publicly known default: anyone can sign tokens with it");
     if (from_username_)
       context_.log.warning(
           "auth.jwt.from = username: tokens appear as usernames in logs and in the API, where viewers can "

@@ -25,17 +25,19 @@ bool is_loopback(std::string_view host) {
   return (numeric && host.starts_with("127.")) || host == "::1" || host == "localhost";
 }
 
-std::string anonymous_access(const Config& config) {
+std::optional<Finding> anonymous_access(const Config& config) {
   std::string listeners;
   for (const Listener& listener : config.listeners) {
     if (!is_open(config, listener)) continue;
     listeners += fmt::format("{}listener.{}.{}", listeners.empty() ? "" : ", ", listener.kind, listener.name);
   }
-  if (listeners.empty()) return {};
-  return fmt::format(
+  if (listeners.empty()) return std::nullopt;
+  const std::string message = fmt::format(
       "anonymous clients can connect from other hosts ({}): anyone who can reach this node can publish and "
-      "subscribe. Set allow_anonymous = false, or listen on 127.0.0.1 only.",
+      "subscribe",
       listeners);
+  return Finding{"anonymous_access", Severity::serious, message,
+                 "Set allow_anonymous = false, or listen on 127.0.0.1 only."};
 }
 
 }  // namespace meshmq::config

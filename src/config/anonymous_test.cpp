@@ -10,7 +10,8 @@ namespace {
 std::string said(std::vector<std::string> arguments) {
   const Loaded loaded = load({.file = {}, .environment = {}, .arguments = std::move(arguments)});
   EXPECT_TRUE(loaded.errors.empty()) << loaded.errors.front();
-  return anonymous_access(loaded.config);
+  const auto finding = anonymous_access(loaded.config);
+  return finding ? finding->text() : "";
 }
 
 TEST(AnonymousAccess, IsSaidOfListenersForOtherMachines) {

@@ -8,13 +8,13 @@
 #include <set>
 
 #include "base/printable.hpp"
-#include "config/anonymous.hpp"
 #include "config/queue_settings.hpp"
 #include "config/rules/collector.hpp"
 #include "config/schema/backend_placeholders.hpp"
 #include "config/schema/chain_order.hpp"
 #include "config/schema/numbered_backends.hpp"
 #include "config/schema/schema.hpp"
+#include "config/secret_findings.hpp"
 #include "config/source/nearest.hpp"
 #include "config/source/source.hpp"
 #include "topic/placeholders.hpp"
@@ -63,11 +63,6 @@ bool ends_name_with_slash(std::string_view mountpoint) {
         token.letter == topic::Token::literal && (ended || token.text.find('/') != std::string_view::npos);
   }
   return ended;
-}
-
-/// The second is the placeholder in packaging/kubernetes/meshmq.yaml.
-bool is_public_cookie(std::string_view cookie) {
-  return cookie == default_cookie || cookie == "CHANGE-ME";
 }
 
 class Loader {
@@ -500,37 +495,8 @@ class Loader {
       if (const std::string error = backend_placeholder_error(key, setting.value); !error.empty())
         error_at(key, error);
     }
-    warn_of_default_secret(config.management);
     if (config.node.rack.size() > 255) error_at("node.rack", "longer than 255 bytes");
-    if (!config.mesh.previous_cookie.empty()) {
-      result_.warnings.emplace_back(
-          "node.previous_cookie is still accepted: remove it once all nodes have the new node.cookie");
-    }
-    if (config.mesh.allow_plaintext && !config.mesh.tls_file().empty()) {
-      result_.warnings.emplace_back(
-          "cluster.allow_plaintext is on, so nodes without a certificate can link: turn it off once all "
-          "nodes use TLS");
-    }
-    const std::string& name = config.node.name;
-    if (is_public_cookie(config.mesh.cookie) && !is_loopback(name.substr(name.find('@') + 1))) {
-      result_.warnings.push_back(fmt::format(
-          "!!!! node.cookie has its publicly known default value and {} is not a loopback address: anyone "
-          "who can reach this node can join its cluster. Set node.cookie to a secret.",
-          name));
-    }
-  }
-
-  void warn_of_default_secret(const Management& management) {
-    const auto open = [](const HttpListener& listener) { return listener.on && !is_loopback(listener.host); };
-    if (management.application_secret != default_application_secret || management.application_id.empty() ||
-        !management.application_secret_file.empty() ||
-        (!open(management.dashboard) && !open(management.api) && !open(management.dashboard_tls) &&
-         !open(management.api_tls)))
-      return;
-    result_.warnings.push_back(
-        fmt::format("!!!! management.default_application.secret has its publicly known default value, so {} "
-                    "can use the management API from this host only. Set it to a secret.",
-                    management.application_id));
+    for (const Finding& finding : secret_findings(config)) result_.warnings.push_back(finding.log_line());
   }
 
   void read_epmd_port(Environment environment) {

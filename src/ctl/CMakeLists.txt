@@ -2,7 +2,8 @@
 add_library(meshmq_ctl_request STATIC broker_url.cpp help.cpp request.cpp retained_parts.cpp retained_reader.cpp table.cpp)
 target_link_libraries(meshmq_ctl_request PUBLIC meshmq_admin meshmq_config meshmq_mesh meshmq_url)
 
-add_executable(meshmq_ctl ask.cpp ask_for_table.cpp broker_socket.cpp import_from_broker.cpp main.cpp retained_fetch.cpp)
+add_executable(meshmq_ctl ask.cpp ask_for_table.cpp broker_socket.cpp import_from_broker.cpp main.cpp retained_fetch.cpp
+                          save_bundle.cpp)
 target_link_libraries(meshmq_ctl PRIVATE meshmq_ctl_request meshmq_net)
 meshmq_portable(meshmq_ctl)
 

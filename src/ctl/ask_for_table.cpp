@@ -71,6 +71,8 @@ int ask_for_table(CtlRequest request) {
   // Its text is such a table already.
   if (request.words.size() > 1 && request.words[0] == "trace" && request.words[1] == "explain")
     return ask(request);
+  // Its sentences are too long for columns.
+  if (!request.words.empty() && request.words[0] == "doctor") return ask(request);
   request.json = true;
   if (!is_per_node(request.words)) return print_result_of_cluster(request);
   const auto status = call_node(request, {"cluster", "status"});

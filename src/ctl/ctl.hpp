@@ -46,6 +46,9 @@ int ask_for_table(CtlRequest request);
 /// After one node's listing: tells on standard error how to list the cluster, if there is one.
 void hint_at_other_nodes(CtlRequest request);
 
+/// `support-bundle FILE`. Returns the exit status.
+int save_bundle(const CtlRequest& request);
+
 /// `data import mqtt://...`: reads the messages here and gives them to the node. Returns the exit status.
 int import_from_broker(const CtlRequest& request);
 

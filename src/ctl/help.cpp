@@ -65,7 +65,7 @@ std::string overview() {
   Messages     topics routes trie retainer delayed queues
   Access       user clientid sasl auth acl authz admins mgmt
   Integration  rules rule-actions resources resource-types sinks bridges exhook
-  Diagnosis    alarms trace slow_subs topic_metrics audit
+  Diagnosis    doctor alarms trace slow_subs topic_metrics audit support-bundle
 
   --table                      Print an aligned table for the whole cluster
   --json                       Print JSON

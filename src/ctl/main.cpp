@@ -14,7 +14,9 @@ int main(int argc, char** argv) {
   const std::vector<std::string>& words = request.words;
   const bool from_broker =
       words.size() == 3 && words[0] == "data" && words[1] == "import" && meshmq::ctl::is_broker_url(words[2]);
+  const bool to_file = words.size() == 2 && words[0] == "support-bundle" && !words[1].starts_with('-');
   const int status = request.table ? meshmq::ctl::ask_for_table(request)
+                     : to_file     ? meshmq::ctl::save_bundle(request)
                      : from_broker ? meshmq::ctl::import_from_broker(request)
                                    : meshmq::ctl::ask(request);
   if (status >= meshmq::ctl::usage_error) {

@@ -14,14 +14,16 @@ namespace {
 
 constexpr std::string_view ctl_options[] = {"--config", "--node",  "--cookie", "--data-dir",
                                             "--json",   "--table", "--help"};
-constexpr std::string_view server_options[] = {"--config",   "--data-dir", "--set",       "--ports-file",
-                                               "--pid-file", "--to",       "--from-emqx", "--from-mosquitto",
-                                               "--verbose",  "--copy",     "--help"};
+constexpr std::string_view server_options[] = {
+    "--config",    "--data-dir",       "--set",     "--ports-file", "--pid-file", "--to",
+    "--from-emqx", "--from-mosquitto", "--verbose", "--copy",       "--out",      "--hosts",
+    "--add",       "--renew",          "--names",   "--in-place",   "--help"};
 /// Those with a value of their own behind them.
 constexpr std::string_view valued =
-    "--config|--node|--cookie|--data-dir|--set|--to|--ports-file|--pid-file|--from-emqx|--from-mosquitto";
+    "--config|--node|--cookie|--data-dir|--set|--to|--ports-file|--pid-file|--from-emqx|--from-mosquitto"
+    "|--out|--hosts|--add|--names";
 constexpr std::string_view with_path =
-    "--config|--data-dir|--ports-file|--pid-file|--from-emqx|--from-mosquitto";
+    "--config|--data-dir|--out|--ports-file|--pid-file|--from-emqx|--from-mosquitto";
 
 std::string cases(const NextWords& words, std::string_view form) {
   std::string text;

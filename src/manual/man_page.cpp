@@ -61,6 +61,12 @@ std::string meshmq_page() {
   text += item("--to VERSION", "With downgrade: the earlier version. Fails if anything would stop it.");
   text += item("--from-emqx FILE, --from-mosquitto FILE",
                "With check-config: translate another broker's configuration and print the result.");
+  text += item("--out DIR", "With init: the directory for the CA, the passwords and a folder for each node.");
+  text += item("--hosts A,B,C, --add HOST, --renew",
+               "With init: create a cluster, add a node, or renew the certificates.");
+  text +=
+      item("--names NAME,...", "With init: other names that clients connect to, such as a load balancer's.");
+  text += item("--in-place", "With init: run each node from its folder, without installing the files.");
   text += item("--copy", "With adopt: mark the data as a copy, which runs no sink or bridge.");
   text += item("--verbose", "With version: also print the commit.");
   text += ".SH EXIT STATUS\n";

@@ -7,6 +7,7 @@
 #include "rest/contract/schema.hpp"
 #include "rest/openapi/built_in_shapes.hpp"
 #include "rest/openapi/chain_shapes.hpp"
+#include "rest/openapi/diagnosis_shapes.hpp"
 #include "rest/openapi/dynsec_shapes.hpp"
 #include "rest/openapi/history_shapes.hpp"
 #include "rest/openapi/live_shapes.hpp"
@@ -473,6 +474,7 @@ constexpr Shape table[] = {
     {"Ban", "A ban", ban},
     {"Bilingual", "A text in English and Chinese", rule_shapes::bilingual},
     {"Broker", "Version and uptime of a node", broker},
+    {"Checkup", "The findings of all nodes", diagnosis_shapes::checkup},
     {"Client", "A connected client, or an offline client with a session", client},
     {"ClientId", "A client ID in the built-in database", client_id},
     {"ClientQuota", "The quota of one connection", client_quota},
@@ -483,6 +485,7 @@ constexpr Shape table[] = {
     {"ConfigEntry", "A configuration key and its value", config_entry},
     {"ConfigLiveChanges", "Configuration changes for all nodes", config_live_changes},
     {"ConfigTest", "Settings to try", config_test},
+    {"ConnectionHistory", "The recent connections of a client", diagnosis_shapes::history},
     {"DataImport", "The result of an import", data_import},
     {"DelayedMessage", "A delayed message", delayed_message},
     {"DeliveryExplanation", "Whether a client would receive a message, and why", delivery_explanation},
@@ -495,6 +498,7 @@ constexpr Shape table[] = {
     {"DynsecGroup", "A group of dynamic security", dynsec_group},
     {"DynsecLink", "A role or a group, with its priority", dynsec_link},
     {"DynsecRole", "A role of dynamic security", dynsec_role},
+    {"EndedConnection", "A connection, and why it ended", diagnosis_shapes::connection},
     {"Endpoint", "An API endpoint", endpoint},
     {"ExplainDelivery", "A hypothetical message to explain", explain_delivery},
     {"ExplainStep", "One check in a delivery explanation", explain_step},
@@ -502,6 +506,7 @@ constexpr Shape table[] = {
     {"ExportedData", "The name and contents of an export file", exported_data},
     {"ExportedFile", "An export file", exported_file},
     {"FileName", "Identifies an export file", file_name},
+    {"Finding", "A problem and its remedy", diagnosis_shapes::finding},
     {"FoundNode", "A node that discovery found", found_node},
     {"GroupRoute", "The members of a shared group on one node", group_route},
     {"Heal", "A healed network partition", heal},

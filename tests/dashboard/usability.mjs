@@ -3,6 +3,7 @@
 // Warnings, exact values, focus and unsaved input. SCENE is JSON: see tests/e2e/browser/test_dashboard_usability.py.
 
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { openApi } from "./api.mjs";
 import { run } from "./run.mjs";
 
@@ -14,6 +15,14 @@ await run({
     await page.goto(scene.url);
     await hand.logIn("admin", scene.password);
     await page.getByText("Anonymous clients can connect from other hosts (listener.tcp.external)").waitFor();
+  },
+
+  async "lists the other findings and downloads the support bundle"({ page }) {
+    await page.getByRole("button", { name: "Warnings and advice" }).click();
+    await page.getByText("Set auth.revocation = enforce.").waitFor();
+    const download = page.waitForEvent("download");
+    await page.getByRole("button", { name: "Download support bundle" }).click();
+    assert.match(String(execFileSync("tar", ["tzf", await (await download).path()])), /findings\.txt/);
   },
 
   async "counts undelivered messages by reason"({ page, browser }) {
@@ -33,6 +42,7 @@ await run({
     await browser.go("/clients");
     await page.getByRole("link", { name: "pump 7" }).click();
     await page.getByText("0 / up to 32MB").waitFor();
+    await page.getByRole("table", { name: "Recent connections" }).getByText("sent DISCONNECT").waitFor();
     assert.equal(await page.locator("h1").innerText(), "pump  7 ");
     assert.equal(await page.title(), "pump 7 · Clients · MeshMQ dashboard");
     await browser.picture("client");

@@ -24,6 +24,7 @@ import { DataTable } from "../parts/table";
 import type { Client, ConfigRow, Subscription } from "../types";
 import { BanForm } from "./banned";
 import { KickButton, version } from "./clients";
+import { RecentConnections } from "./connection_history";
 import { BacklogTable } from "./queues/backlog";
 import { ClientRefusals } from "./refusals";
 
@@ -249,6 +250,7 @@ export function ClientDetail({ id }: { id: string }) {
           <Subscriptions id={id} />
         </>
       )}
+      <RecentConnections id={id} />
     </Page>
   );
 }

@@ -10,7 +10,7 @@ import { useTimeRange } from "../parts/time_range";
 import type { LiveNode } from "../types";
 import { DataSafety } from "./data_safety";
 import { Drops } from "./drops";
-import { OpenAccess } from "./open_access";
+import { Findings } from "./findings";
 
 function Tile({ label, value, unit }: { label: string; value: string; unit?: string }) {
   return (
@@ -204,8 +204,8 @@ export function Overview() {
   return (
     <Page title={t("nav.overview")} aside={range.select}>
       {range.note}
-      <OpenAccess node={snapshot.node} />
       <DataSafety cluster={snapshot} connected={live.state === "open"} />
+      <Findings />
       <div className="grid-tiles">
         <Tile label={t("overview.connections")} value={count(now.connections)} />
         <Tile label={t("overview.subscriptions")} value={count(now.subscriptions)} />

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
 #include "admin/commands/command.hpp"
-#include "admin/context/accounts.hpp"
 #include "admin/monitor/metrics.hpp"
+#include "admin/monitor/node_findings.hpp"
 #include "erldist/term.hpp"
 
 namespace meshmq::admin {
@@ -31,6 +31,21 @@ constexpr UsageLine vm_usage[] = {
     {"vm io", "Show file descriptor usage"},
 };
 
+/// How `status` prints a finding that has a JSON member of its own.
+struct StatusLine {
+  std::string_view finding{};
+  const char* member = nullptr;
+  const char* heading = "Warning";
+  bool with_remedy = true;
+};
+constexpr StatusLine status_lines[] = {
+    {"store_damaged", "closed", "All clients are refused", false},
+    {"access_policy", "access_hindrance", "No clients are accepted", false},
+    {"revoked_access", "access_warning", "Warning", false},
+    {"anonymous_access", "warning"},
+    {"default_password", "password_warning"},
+};
+
 void answer_ready(const Context& context, const Call& call) {
   const std::string why = context.hindrance();
   const std::string name = erldist::print_atom(context.name);
@@ -48,27 +63,17 @@ bool run_status(Context& context, const Call& call) {
       fmt::format("Node {} {} is started\n", erldist::print_atom(context.name), context.host.version());
   std::vector<std::pair<std::string, Json>> members = {
       {"node", context.name}, {"version", context.host.version()}, {"status", "started"}};
-  if (const std::string closed = context.control.alarms().message(node::store_damaged_alarm);
-      !closed.empty()) {
-    text += "All clients are refused: " + closed + "\n";
-    members.emplace_back("closed", closed);
+  std::vector<std::string> ids;
+  for (const Finding& finding : access_findings(context)) {
+    if (finding.severity != Severity::serious) continue;
+    const auto* known = std::ranges::find(status_lines, finding.id, &StatusLine::finding);
+    const StatusLine line = known == std::end(status_lines) ? StatusLine() : *known;
+    const std::string said = line.with_remedy ? finding.text() : finding.message;
+    text += fmt::format("{}: {}\n", line.heading, said);
+    if (line.member != nullptr) members.emplace_back(line.member, said);
+    ids.push_back(finding.id);
   }
-  if (const std::string why = context.access == nullptr ? "" : context.access->hindrance(); !why.empty()) {
-    text += "No clients are accepted: " + why + "\n";
-    members.emplace_back("access_hindrance", why);
-  }
-  if (const std::string found = context.access == nullptr ? "" : context.access->warning(); !found.empty()) {
-    text += "Warning: " + found + "\n";
-    members.emplace_back("access_warning", found);
-  }
-  if (const std::string& open = context.defaults.anonymous_access; !open.empty()) {
-    text += "Warning: " + open + "\n";
-    members.emplace_back("warning", open);
-  }
-  if (const std::string warning = default_password_warning(context); !warning.empty()) {
-    text += "Warning: " + warning + "\n";
-    members.emplace_back("password_warning", warning);
-  }
+  if (!ids.empty()) members.emplace_back("findings", Json::strings(ids));
   call.answer(text, Json::object(members));
   return true;
 }

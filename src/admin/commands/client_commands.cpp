@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "admin/commands/command.hpp"
+#include "admin/commands/connection_history.hpp"
 #include "admin/commands/listing.hpp"
 #include "admin/commands/refusals.hpp"
 #include "admin/context/node_listings.hpp"
@@ -23,6 +24,7 @@ constexpr UsageLine clients_usage[] = {
     {"clients kick <ClientId>", "Kick out a client"},
     {"clients refusals [<ClientId>]",
      "List recent denials, failed logins, drops and disconnects on all nodes"},
+    {"clients history <ClientId>", "List a client's recent connections on all nodes, and why each ended"},
     {"clients peek <ClientId> [<Count> [<Page>]]", "List the messages that wait for a client, on any node"},
 };
 
@@ -89,7 +91,7 @@ bool run_clients(Context& context, const Call& call) {
     kick_client(context, call.words[1], call.now,
                 [call](bool found) { found ? call.answer("ok\n", Json("ok")) : call.refuse(not_found); });
   } else {
-    return run_refusals(context, call);
+    return run_refusals(context, call) || run_connection_history(context, call);
   }
   return true;
 }
@@ -138,7 +140,11 @@ bool run_subscriptions(Context& context, const Call& call) {
 }
 
 constexpr Command client_rows[] = {
-    {"clients", clients_usage, run_clients, {}, "list,show,refusals,local-refusals,peek"},
+    {"clients",
+     clients_usage,
+     run_clients,
+     {},
+     "list,show,refusals,local-refusals,history,local-history,peek"},
     {"subscriptions", subscriptions_usage, run_subscriptions, {}, "list,show,match"},
 };
 

@@ -75,6 +75,8 @@ std::span<const Command> account_commands();  // mgmt, admins
 std::span<const Command> auth_commands();
 std::span<const Command> exhook_commands();
 std::span<const Command> alarm_commands();
+std::span<const Command> doctor_commands();
+std::span<const Command> bundle_commands();
 std::span<const Command> delayed_commands();
 std::span<const Command> queue_commands();
 std::span<const Command> conf_commands();

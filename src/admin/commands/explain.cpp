@@ -27,7 +27,7 @@ Result<Steps> steps_of(const Result<Answer>& answer) {
 }
 
 /// The latest refusal that has kept a client offline, or from publishing to `topic`; empty: none.
-std::string latest_obstacle(const RecentRefusals& refusals, std::string_view topic = {}) {
+std::string latest_obstacle(const RecentRows& refusals, std::string_view topic = {}) {
   const auto latest = [&](auto wanted) { return std::ranges::find_if(refusals.rows, wanted); };
   auto row = latest([&](const rule::Value& one) {
     return one["kind"].text() == "connect" ||
@@ -94,7 +94,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
       }
     }
     gather_refusals(context_, request_.publisher, now_,
-                    [self = shared_from_this(), unanswered](const RecentRefusals& refusals) {
+                    [self = shared_from_this(), unanswered](const RecentRows& refusals) {
                       self->doubt_ = fmt::format("'{}' is not connected: its ACL is not checked{}{}",
                                                  self->request_.publisher, unanswered,
                                                  latest_obstacle(refusals, self->topic_));
@@ -164,7 +164,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
         [self = shared_from_this()](const Result<Steps>& way) { self->came(way); });
   }
 
-  void say_nowhere(const RecentRefusals& refusals) {
+  void say_nowhere(const RecentRows& refusals) {
     std::string text = fmt::format("no running node has a session for '{}'", request_.client_id);
     for (const std::string& node : silent_) text += fmt::format("; {} is not responding", node);
     for (const std::string& node : context_.control.status().stopped_nodes)

@@ -52,16 +52,6 @@ bool well_known_secret_counts(Context& context) {
   return !context.control.access().accounts().administrator(context.defaults.user.id);
 }
 
-std::string default_password_warning(Context& context) {
-  const Defaults::Pair& user = context.defaults.user;
-  if (!context.defaults.remote_management || user.secret != well_known_password ||
-      !is_configured_user(context, user.id))
-    return {};
-  return "the dashboard user " + user.id +
-         " has the default password, and anyone who can reach the management listener can change it. Set "
-         "dashboard.default_user.password, or run `meshmq_ctl admins passwd`.";
-}
-
 Json application_json(const std::string& id, const node::Application& application) {
   return Json::object(
       {{"app_id", id},

@@ -24,8 +24,6 @@ std::vector<std::pair<std::string, node::Application>> applications_of(Context& 
 /// Whether local programs may still use the default secret: until the first administrator's default password
 /// is changed.
 bool well_known_secret_counts(Context& context);
-/// Empty unless other hosts can log in with the well-known password.
-std::string default_password_warning(Context& context);
 /// In EMQ X's format.
 Json application_json(const std::string& id, const node::Application& application);
 

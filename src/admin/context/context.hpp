@@ -25,16 +25,15 @@
 namespace meshmq::admin {
 
 class BackupFiles;
+class Diagnostics;
 
 struct Defaults {
   struct Pair {
     std::string id{};  ///< empty: there is none
     std::string secret{};
   };
-  Pair application{};  ///< management.default_application.*
-  Pair user{};         ///< dashboard.default_user.*
-  /// The result of config::anonymous_access(); empty: no remote anonymous access.
-  std::string anonymous_access{};
+  Pair application{};                                  ///< management.default_application.*
+  Pair user{};                                         ///< dashboard.default_user.*
   bool remote_management = false;                      ///< a management listener is not on a loopback address
   std::vector<std::string> zone_names = {"external"};  ///< by number
   bool hides_v4_from_exporter = false;
@@ -139,6 +138,7 @@ class Context {
   /// nullptr if not set.
   Configuration* configuration = nullptr;
   AccessControl* access = nullptr;
+  Diagnostics* diagnostics = nullptr;
   /// nullptr: this node keeps no exported files.
   BackupFiles* backups = nullptr;
   /// Tells a node that is no member to join this one, within the time limit. It may be empty.

@@ -118,7 +118,7 @@ void clean_acl_cache(ApiServer& api, const Call& call) {
 }
 
 void list_refusals(ApiServer& api, const Call& call) {
-  const auto respond = [call](const admin::RecentRefusals& refusals) {
+  const auto respond = [call](const admin::RecentRows& refusals) {
     Gathered nodes;
     nodes.unanswered = refusals.unanswered;
     call.ok(refusals.json(), nodes.notes());

@@ -37,6 +37,7 @@ std::span<const Endpoint> cluster_routes();
 std::span<const Endpoint> config_routes();
 std::span<const Endpoint> rebalance_routes();
 std::span<const Endpoint> file_routes();
+std::span<const Endpoint> diagnosis_routes();
 std::span<const Endpoint> backend_routes();
 std::span<const Endpoint> rule_routes();
 std::span<const Endpoint> bridge_routes();

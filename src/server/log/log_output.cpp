@@ -159,6 +159,7 @@ void LogOutput::put(LogLevel level, std::string_view text, const LogContext& abo
   const std::string time = log_time();
   line.text =
       options_.json ? json_line(time, level, options_.node, text, about) : text_line(time, level, text);
+  if (options_.file.empty()) recent_.add(line.text);
   writer_->put(std::move(line));
 }
 

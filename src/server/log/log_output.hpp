@@ -13,6 +13,7 @@
 #include "admin/context/records.hpp"
 #include "base/log.hpp"
 #include "base/result.hpp"
+#include "server/log/recent_lines.hpp"
 #include "server/log/repeats.hpp"
 
 namespace meshmq::server {
@@ -52,6 +53,10 @@ class LogOutput final : public LogSink {
   using Trace = std::function<void(std::string_view, LogLevel, std::string_view, const LogContext&)>;
   void attach(Trace trace) { on_trace_ = std::move(trace); }
 
+  /// The path of the log file. If it is empty, the end of the log is kept in memory.
+  const std::string& file() const { return options_.file; }
+  std::string recent_lines() const { return recent_.text(); }
+
   /// Reopens the files, after logrotate has moved them.
   void reopen();
   /// Logs how many lines were suppressed. Call it periodically.
@@ -88,6 +93,7 @@ class LogOutput final : public LogSink {
   Trace on_trace_;
   std::mutex mutex_;  ///< of `repeats_`
   Repeats repeats_;
+  RecentLines recent_;
   std::unique_ptr<Writer> writer_;
 };
 

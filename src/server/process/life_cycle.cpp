@@ -16,19 +16,19 @@
 #include <utility>
 #include <vector>
 
-#include "config/anonymous.hpp"
 #include "config/installed.hpp"
 #include "config/load.hpp"
 #include "config/run_file.hpp"
 #include "mesh/rpc_connection.hpp"
 #include "net/io/thread_priority.hpp"
 #include "net/tls/dist_tls.hpp"
+#include "server/diagnostics/crash_report.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/disk/membership_file.hpp"
 #include "server/disk/node_store.hpp"
+#include "server/init/init.hpp"
 #include "server/log/log_line.hpp"
 #include "server/log/log_output.hpp"
-#include "server/process/crash_report.hpp"
 #include "server/process/daemon.hpp"
 #include "server/process/heap_trimmer.hpp"
 #include "server/process/node_user.hpp"
@@ -189,8 +189,6 @@ int run_node(const Options& options, Configured configured, bool to_console, con
   if (!recorded) return fail_with(recorded.error().message);
   log_closed_dashboard(loaded, Logger(log->get()));
   for (const std::string& warning : loaded.warnings) Logger(log->get()).warning("{}", warning);
-  if (const std::string open = config::anonymous_access(loaded.config); !open.empty())
-    Logger(log->get()).warning("!!!! {}", open);
 
   const auto records = ProcessRecords::open(**log, loaded.config);
   if (!records) return fail_with(records.error().message);
@@ -444,6 +442,13 @@ int version(const Options& options) {
   return success;
 }
 
+int init(const Options& options) {
+  const Result<std::string> next_steps = run_init(options.init);
+  if (!next_steps) return complain(next_steps.error().message);
+  print(*next_steps);
+  return success;
+}
+
 int check_config(const Options& options) {
   Configured configured = load(options);
   config::Loaded& loaded = configured.loaded;
@@ -539,6 +544,8 @@ int run(const Options& options) {
       return pid(options);
     case Action::version:
       return version(options);
+    case Action::init:
+      return init(options);
     case Action::downgrade:
       return downgrade(options);
     case Action::adopt:

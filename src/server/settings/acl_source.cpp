@@ -57,6 +57,7 @@ Result<std::size_t> AclSource::load() {
     return fail(Errc::invalid_argument, lines);
   }
   had_rules_ = !file.rules->empty();
+  own_rules_ = path_.empty() ? nullptr : file.rules;
   admin_->set_file_acl(file.rules, /*built_in=*/path_.empty());
   if (const std::string warning = unreachable_nomatch(path_, *file.rules, admin_->config().broker);
       !warning.empty())

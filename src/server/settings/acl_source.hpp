@@ -45,6 +45,8 @@ class AclSource {
   Result<std::size_t> load();
   /// Called with the path of rules that have been put in force.
   std::function<void(const std::string&)> on_loaded;
+  /// The rules in force; nullptr for the default ones.
+  broker::AclRulesPtr own_rules() const { return own_rules_; }
   /// load() must follow.
   void configure(const config::Access& options) { options_ = options; }
   /// Once after each load of a file: its path and its value for cluster.acl_copy.
@@ -53,6 +55,7 @@ class AclSource {
  private:
   config::Access options_;
   std::string path_;
+  broker::AclRulesPtr own_rules_;
   std::optional<std::pair<std::string, std::string>> copy_;
   bool had_rules_ = false;
   Logger log_;

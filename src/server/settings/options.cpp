@@ -29,6 +29,7 @@ constexpr Verb verbs[] = {
     {"pid", Action::pid, "Print the node's process ID"},
     {"version", Action::version, "Print the version"},
     {"check-config", Action::check_config, "Validate the configuration without starting a node"},
+    {"init", Action::init, "Write the configuration and certificates of a secure cluster"},
     {"adopt", Action::adopt, "Assign the data directory of a renamed node to its new node.name"},
     {"downgrade", Action::downgrade,
      "Prepare a stopped node for an earlier version, and name what that cannot use"},
@@ -48,6 +49,22 @@ std::vector<const char*> expand_alias(int argc, const char* const* argv) {
   if (first != "help") return {};
   if (argc == 2) return {argv[0], "--help"};
   return {argv[0], argv[2], "--help"};
+}
+
+void add_init_options(CLI::App& to, InitOptions& init) {
+  to.add_option("--out", init.out, "Directory for the CA, the passwords and a folder for each node")
+      ->required();
+  CLI::App* task = to.add_option_group("Task")->require_option(1);
+  CLI::Option* hosts =
+      task->add_option("--hosts", init.hosts, "Addresses or names of a new cluster's nodes, comma-separated")
+          ->delimiter(',');
+  CLI::Option* add = task->add_option("--add", init.added, "Add folders for these hosts")->delimiter(',');
+  task->add_flag("--renew", init.renew, "Renew the certificates of all nodes");
+  to.add_option("--names", init.names, "Other names that clients connect to, such as a load balancer's")
+      ->delimiter(',')
+      ->excludes(add);
+  to.add_flag("--in-place", init.in_place, "Run each node from its folder, without installing the files")
+      ->needs(hosts);
 }
 
 bool sets_data_dir(const std::vector<std::string>& settings) {
@@ -94,7 +111,7 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
   app.require_subcommand(1);
   for (const Verb& verb : verbs) {
     CLI::App* sub = app.add_subcommand(verb.word, verb.help);
-    add_options(*sub);
+    verb.action == Action::init ? add_init_options(*sub, options.init) : add_options(*sub);
     if (verb.action == Action::version) sub->add_flag("--verbose", options.verbose, "Also print the commit");
     if (verb.action == Action::adopt)
       sub->add_flag("--copy", options.copy, "For a restore test: join no cluster, and run no sink or bridge");

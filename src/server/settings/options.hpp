@@ -19,6 +19,7 @@ enum class Action {
   pid,
   version,
   check_config,
+  init,
   adopt,
   downgrade
 };
@@ -30,6 +31,15 @@ struct Verb {
   const char* help;
 };
 std::span<const Verb> all_verbs();
+
+struct InitOptions {
+  std::string out;
+  std::vector<std::string> hosts;  ///< of a new cluster
+  std::vector<std::string> added;  ///< hosts that join an existing one
+  std::vector<std::string> names;  ///< under which clients also reach the nodes
+  bool renew = false;
+  bool in_place = false;
+};
 
 struct Options {
   Action action = Action::foreground;
@@ -45,6 +55,7 @@ struct Options {
   bool verbose = false;  ///< version: also the commit
   bool copy = false;     ///< adopt: the original may be running
   std::optional<std::string> downgrade_to;
+  InitOptions init{};
 };
 
 /// The program is to end at once: help was asked for and printed, or the arguments are wrong.

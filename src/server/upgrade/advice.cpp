@@ -66,6 +66,14 @@ bool has_implied_listeners(const config::Loaded& loaded, const std::string&) {
   return !loaded.merged.implied_listeners.empty();
 }
 
+bool uses_hooks(const config::Config& config, const rule::Catalog&) {
+  return !config.hooks.servers.empty();
+}
+
+bool uses_hooks_or_rules(const config::Config& config, const rule::Catalog& definitions) {
+  return uses_hooks(config, definitions) || !definitions.rules.empty();
+}
+
 /// Only the existing bridges are pinned, so that the `forwards` of a new one take effect.
 config::Values pin_idle_forwards(const Advice& row, const EarlierData& data) {
   std::vector<std::string> ids;
@@ -173,7 +181,8 @@ constexpr Advice advice_rows[] = {
     {.key = "exhook.rule_and_bridge_messages",
      .value = "on",
      .otherwise = "hook servers do not see the messages of rules and bridges",
-     .recommended = true},
+     .recommended = true,
+     .applies = uses_hooks},
     {.key = "auth.revocation",
      .value = "enforce",
      .otherwise = "clients and subscriptions outlast the change that forbids them",
@@ -181,6 +190,23 @@ constexpr Advice advice_rows[] = {
     {.key = "management.publish_sender",
      .value = "http_api",
      .otherwise = "hooks and rules see no sender for API messages without a clientid",
+     .recommended = true,
+     .applies = uses_hooks_or_rules},
+    {.key = "queue.*.dead_letter_overflow",
+     .value = "refuse",
+     .otherwise = "a queue drops its oldest dead letters when they reach their limit",
+     .recommended = true},
+    {.key = "resource.*.dead_letter_overflow",
+     .value = "refuse",
+     .otherwise = "a sink drops its oldest dead letters when they reach their limit",
+     .recommended = true},
+    {.key = "resource.*.native_dates",
+     .value = "true",
+     .otherwise = "a MongoDB sink stores the results of mongo_date() as text",
+     .recommended = true},
+    {.key = "resource.*.literal_payloads",
+     .value = "true",
+     .otherwise = "a MongoDB sink reads members such as $code in payloads as BSON types",
      .recommended = true},
 };
 

@@ -33,6 +33,8 @@ struct Advice {
   bool (*matters)(const config::Loaded& loaded, const std::string& key) = nullptr;
   /// For pins whose keys or values depend on the data.
   config::Values (*pins)(const Advice& row, const EarlierData& data) = nullptr;
+  /// Whether `doctor` lists the recommendation. nullptr: wherever it matters.
+  bool (*applies)(const config::Config& config, const rule::Catalog& definitions) = nullptr;
 };
 
 std::span<const Advice> advice_table();

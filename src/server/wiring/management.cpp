@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "admin/context/accounts.hpp"
+#include "admin/monitor/node_findings.hpp"
 #include "config/anonymous.hpp"
 #include "net/io/clock.hpp"
 #include "net/io/step_meter.hpp"
@@ -135,7 +136,6 @@ admin::Defaults Management::defaults_of(const config::Config& config) const {
   const auto is_remote = [](const HttpListener& one) { return !config::is_loopback(one.config.host); };
   return {.application = {from.application_id, has_own ? from.application_secret : made_secret_},
           .user = {from.default_user, from.default_password},
-          .anonymous_access = config::anonymous_access(config),
           .remote_management = std::ranges::any_of(http_listeners_, is_remote),
           .zone_names = config.zone_names,
           .hides_v4_from_exporter = from.hides_v4_from_exporter};
@@ -258,7 +258,8 @@ void Management::arm_feed() {
 
 /// Polled, because the password may be changed on another node. An alarm that an operator ends stays off.
 void Management::watch_default_password() {
-  const std::string warning = admin::default_password_warning(api_->context());
+  const auto finding = admin::default_password_finding(api_->context());
+  const std::string warning = finding ? finding->text() : "";
   if (std::exchange(password_warning_, warning) == warning) return;
   event_([&] { api_->context().control.alarms().set("default_password", warning, net::read_clock()); });
 }

@@ -27,6 +27,7 @@
 #include "node/control.hpp"
 #include "node/integration/integration.hpp"
 #include "os/resolver_thread.hpp"
+#include "server/diagnostics/node_diagnostics.hpp"
 #include "server/disk/backup_directory.hpp"
 #include "server/disk/membership_file.hpp"
 #include "server/disk/node_store.hpp"
@@ -219,6 +220,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   RuntimeConfig conf_;
   PinExchange pins_{config_, conf_, shell_, worker_pointers_, log_};
   std::unique_ptr<AccessWiring> access_;
+  NodeDiagnostics diagnostics_{conf_, acl_, log_output_};
   DriftSource drift_{config_, conf_.running(), acl_};
   BackupDirectory backups_{
       config_.data_dir, config_.management.import_bytes_max,
@@ -352,6 +354,7 @@ Result<void> NodeProcess::Impl::start_control() {
       AccessWiring::Parts{io_, shell_, pool_, worker_pointers_, *context_, conf_, acl_, hooks_, log_});
   context_->access = access_.get();
   context_->backups = &backups_;
+  diagnostics_.attach(*context_);
   conf_.on_change = [this](const SettingChange& change) {
     audit_setting(context_->audit, author_of(change), change, net::read_clock());
   };
@@ -442,6 +445,7 @@ void NodeProcess::Impl::reconfigure(const RuntimeConfig::Applied& applied) {
   context_->audit.configure(audit_settings(config));
   statsd_.reconfigure(config);
   drift_.reconfigure(config);
+  diagnostics_.log_new_findings();
   handover_wait_ = config.node.handover_wait;
   if (applied.keys.contains("log.level") || applied.keys.contains("log.primary_log_level")) {
     host_.set_log_level(config.log.level);

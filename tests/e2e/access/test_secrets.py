@@ -9,6 +9,7 @@ import subprocess
 from harness import BIN, SceneTest, eventually, main
 from pki import Authority
 from rest_api import Api
+from support.findings import bundle_of
 
 MARKER = "c0ffee"  # also valid as a pre-shared key
 LOOKS_SECRET = re.compile(r"(password|pwd|secret|cookie|token)$")
@@ -38,6 +39,7 @@ class Secrets(SceneTest):
         for path, methods in self.api.document["paths"].items():
             if "get" in methods and "{" not in path:
                 outputs[path] = viewer.raw("GET", path).body
+        outputs |= bundle_of(self.node)
         self.node.stop()
         outputs["log"] = self.node.log()
         outputs |= {str(path): path.read_text() for path in self.node.directory.rglob("audit*")}

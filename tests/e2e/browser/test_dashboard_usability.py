@@ -10,6 +10,7 @@ class DashboardUsability(BrowserTest):
         node.settings["listener.tcp.local"] = "127.0.0.1:0"
         node.start()
         node.ctl("acl", "add", "_all", "closed", "pub", "deny")
+        node.client("pump  7 ").disconnect()
         client = node.client("pump  7 ", keepalive=0, clean=False)
         for topic in ("closed", "closed", "closed", "unread"):
             client.publish(topic, "", qos=1)

@@ -9,6 +9,9 @@
 
 namespace meshmq::server {
 
+/// In the data directory: the report of the last crash, once a start has logged it.
+inline constexpr const char* logged_report_name = "last-crash.txt";
+
 /// The Git commit of this build, or `unknown`. Defined by cmake/WriteCommit.cmake.
 const char* build_commit();
 

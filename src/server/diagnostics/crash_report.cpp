@@ -1,4 +1,4 @@
-#include "server/process/crash_report.hpp"
+#include "server/diagnostics/crash_report.hpp"
 
 #include <fmt/format.h>
 
@@ -14,7 +14,6 @@ namespace {
 
 /// The next start renames the report, so that it is logged once.
 constexpr const char* new_report_name = "crash.txt";
-constexpr const char* logged_report_name = "last-crash.txt";
 
 std::string program_file() {
   if (const auto launcher = config::portable_launcher())

@@ -1,0 +1,158 @@
+#include "admin/monitor/node_findings.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "admin/context/accounts.hpp"
+#include "admin/context/diagnostics.hpp"
+#include "node/access/access_admin.hpp"
+
+namespace meshmq::admin {
+
+namespace {
+
+struct AlarmRemedy {
+  std::string_view prefix;
+  Severity severity;
+  const char* remedy;  ///< nullptr: another finding reports the same
+};
+
+/// The first that matches applies.
+constexpr AlarmRemedy alarm_remedies[] = {
+    {"default_password", Severity::serious, nullptr},
+    {node::store_damaged_alarm, Severity::serious, nullptr},
+    {"access_policy", Severity::serious, nullptr},
+    {"node_unreachable/", Severity::serious, nullptr},
+    {"nodes_missing", Severity::serious, nullptr},
+    {"certificate_expiry", Severity::serious,
+     "Replace the file; the node reloads it. `meshmq init --renew` renews the certificates that it created."},
+    {"config_drift", Severity::warning,
+     "Give these keys the same value on all nodes, and run `meshmq_ctl conf reload`."},
+    {"session_copies_missing", Severity::serious,
+     "Start the nodes that are down, and check the disks of the others."},
+    {"too_many_descriptors", Severity::serious,
+     "Raise the limit (LimitNOFILE or `ulimit -n`), or add nodes."},
+    {"listener_full/", Severity::warning, "Raise the listener's max_connections, or add nodes."},
+    {"store_failing", Severity::serious, "Free space in node.data_dir, or replace the disk."},
+    {"session_store_full", Severity::serious,
+     "Drain or delete the longest queues, free disk space, or raise node.session_store_max."},
+    {"session_store_damaged", Severity::serious, "Follow \"Damaged store\" in the manual."},
+    {"messages_evicted", Severity::serious,
+     "Find the clients with `meshmq_ctl clients refusals`, and raise the limit that it names."},
+    {"memory_mark", Severity::serious, "Add memory or nodes, or raise node.memory_mark."},
+    {"partition_handling_differs", Severity::warning,
+     "Set the same cluster.partition_handling on all nodes."},
+    {"partition", Severity::serious, "Repair the network between the nodes."},
+    {"minority_paused", Severity::serious, "Start the other nodes, or repair the network between them."},
+    {"forward_buffer_full/", Severity::serious, "Repair the link, or start or remove that node."},
+    {"auth_backend_down/", Severity::serious, "Repair the backend; see `meshmq_ctl auth status`."},
+    {"resource/", Severity::warning, "Repair the destination; see `meshmq_ctl sinks list`."},
+    {"clocks", Severity::warning, "Synchronize the clocks with NTP."},
+    {"high_", Severity::advice, "If this lasts, use a larger machine or add nodes."},
+    {"", Severity::warning, "Look this alarm up under \"Monitoring\" in the manual."},
+};
+
+void add_alarm_findings(Context& context, Findings& found) {
+  for (const node::Alarm& alarm : context.control.alarms().active()) {
+    const AlarmRemedy& row = *std::ranges::find_if(
+        alarm_remedies, [&](const AlarmRemedy& one) { return alarm.name.starts_with(one.prefix); });
+    if (row.remedy != nullptr) found.push_back({alarm.name, row.severity, alarm.message, row.remedy});
+  }
+}
+
+struct ClientCheck {
+  broker::AffectedClients broker::ClientProblems::*clients;
+  const char* id;
+  const char* problem;
+  const char* remedy;
+};
+
+constexpr ClientCheck client_checks[] = {
+    {&broker::ClientProblems::duplicate_ids, "duplicate_client_ids",
+     "connections with the same client ID keep replacing each other",
+     "Give each device its own client ID. `meshmq_ctl clients history <ClientId>` shows their addresses."},
+    {&broker::ClientProblems::held_by_max_inflight, "inflight_window",
+     "messages are queued behind a full in-flight window",
+     "If the consumer is distant rather than busy, raise zone.*.max_inflight, for example to 1000, and "
+     "reconnect it."},
+    {&broker::ClientProblems::held_by_receive_maximum, "receive_maximum",
+     "messages are queued behind the client's own Receive Maximum",
+     "If the consumer is distant rather than busy, raise the Receive Maximum in its CONNECT."},
+    {&broker::ClientProblems::expired_with_messages, "sessions_expired",
+     "sessions expired with undelivered messages in the last 24 hours",
+     "Raise zone.*.session_expiry_interval for MQTT 3 clients, or the Session Expiry Interval that MQTT 5 "
+     "clients send."},
+};
+
+void add_client_findings(const std::vector<node::QueryReply>& replies, Findings& found) {
+  for (const ClientCheck& check : client_checks) {
+    std::uint64_t count = 0;
+    std::vector<std::string> names;
+    for (const node::QueryReply& reply : replies) {
+      const broker::AffectedClients& clients = reply.problems.*check.clients;
+      count += clients.count;
+      names.insert(names.end(), clients.examples.begin(), clients.examples.end());
+    }
+    if (count == 0) continue;
+    std::ranges::sort(names);
+    names.resize(std::min(names.size(), broker::AffectedClients::examples_max));
+    const std::string more = count > names.size() ? fmt::format(" and {} more", count - names.size()) : "";
+    found.push_back({check.id, Severity::warning,
+                     fmt::format("{}: '{}'{}", check.problem, fmt::join(names, "', '"), more), check.remedy});
+  }
+}
+
+}  // namespace
+
+std::optional<Finding> default_password_finding(Context& context) {
+  const Defaults::Pair& user = context.defaults.user;
+  if (!context.defaults.remote_management || user.secret != well_known_password ||
+      !is_configured_user(context, user.id))
+    return std::nullopt;
+  return Finding{
+      "default_password", Severity::serious,
+      "the dashboard user " + user.id +
+          " has the default password, and anyone who can reach the management listener can change it",
+      "Set dashboard.default_user.password, or run `meshmq_ctl admins passwd`."};
+}
+
+Findings access_findings(Context& context) {
+  Findings found = {{"store_damaged", Severity::serious,
+                     context.control.alarms().message(node::store_damaged_alarm),
+                     "Follow \"Damaged store\" in the manual."}};
+  if (context.access != nullptr) {
+    found.push_back({"access_policy", Severity::serious, context.access->hindrance(),
+                     "Provide what the setting needs on this node, or change it for the cluster."});
+    found.push_back(
+        {"revoked_access", Severity::serious, context.access->warning(), "Run `meshmq_ctl auth revoke`."});
+  }
+  std::erase_if(found, [](const Finding& finding) { return finding.message.empty(); });
+  if (context.diagnostics != nullptr)
+    std::ranges::move(context.diagnostics->exposure_findings(), std::back_inserter(found));
+  if (auto finding = default_password_finding(context)) found.push_back(*std::move(finding));
+  return found;
+}
+
+void find_on_this_node(Context& context, Now now, const std::function<void(const Findings&)>& done) {
+  const auto collect = [&context, done](const std::vector<node::QueryReply>& replies) {
+    Findings found = access_findings(context);
+    if (context.diagnostics != nullptr)
+      std::ranges::move(context.diagnostics->checklist_findings(), std::back_inserter(found));
+    add_alarm_findings(context, found);
+    add_client_findings(replies, found);
+    if (const std::string why = context.hindrance(); !why.empty()) {
+      found.push_back({"not_ready", Severity::warning, "the node is not ready for clients: " + why,
+                       "Finish the maintenance, or resolve the other findings of this node."});
+    }
+    if (replies.size() < context.control.access().config().workers) {
+      found.push_back({"not_checked", Severity::warning, "a worker was too busy to check its clients",
+                       "Run the check again."});
+    }
+    done(found);
+  };
+  context.query(node::QueryKind::client_problems, {}, now, collect);
+}
+
+}  // namespace meshmq::admin

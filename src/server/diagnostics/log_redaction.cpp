@@ -1,0 +1,59 @@
+#include "server/diagnostics/log_redaction.hpp"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "broker/contract/backend_text.hpp"
+#include "config/schema/secrecy.hpp"
+#include "rule/catalog/secrets.hpp"
+
+namespace meshmq::server {
+
+namespace {
+
+/// Where the line begins to quote a message or another server; npos if it does not.
+std::size_t find_foreign_text(std::string_view line) {
+  static const std::vector<std::string> backends = config::backend_names();
+  static const RE2 lead(R"(((?:\brule '|\bsink '| cannot be written|\bhook server .* failed).*?: ))",
+                        RE2::Latin1);
+  const std::size_t of_backend = broker::find_backend_detail(line, backends);
+  re2::StringPiece match;
+  if (!RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), lead, &match)) return of_backend;
+  return std::min(of_backend, static_cast<std::size_t>(match.data() - line.data()) + match.size());
+}
+
+std::string without_foreign_text(std::string_view lines) {
+  std::string text;
+  while (!lines.empty()) {
+    const std::string_view line = lines.substr(0, lines.find('\n'));
+    lines.remove_prefix(std::min(line.size() + 1, lines.size()));
+    const std::size_t foreign = find_foreign_text(line);
+    text += line.substr(0, foreign);
+    if (foreign != std::string_view::npos)
+      text.append(rule::hidden_value).append(line.starts_with('{') ? "\"}" : "");
+    text += '\n';
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string redact_log(const std::vector<std::string>& secrets, std::string_view lines) {
+  // A password can contain a slash and a path an @, so the host of such a URL cannot be told apart.
+  static const RE2 url_with_user(R"(://[^\s"\\]*@[^\s"\\]*)", RE2::Latin1);
+  static const RE2 url_path(R"((://[^\s"\\/?]*[/?])[^\s"\\]+)", RE2::Latin1);
+  static const RE2 token(R"(\beyJ[\w.-]{10,})", RE2::Latin1);
+  const std::string mask(rule::hidden_value);
+  std::string text = without_foreign_text(lines);
+  for (const std::string& secret : secrets) {
+    for (std::size_t at = 0; (at = text.find(secret, at)) != std::string::npos; at += mask.size())
+      text.replace(at, secret.size(), mask);
+  }
+  RE2::GlobalReplace(&text, url_with_user, "://" + mask);
+  RE2::GlobalReplace(&text, url_path, "\\1" + mask);
+  RE2::GlobalReplace(&text, token, mask);
+  return text;
+}
+
+}  // namespace meshmq::server

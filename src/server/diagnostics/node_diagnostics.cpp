@@ -1,0 +1,133 @@
+#include "server/diagnostics/node_diagnostics.hpp"
+
+#include <fmt/format.h>
+#include <sys/utsname.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "admin/commands/doctor.hpp"
+#include "base/text.hpp"
+#include "config/schema/schema.hpp"
+#include "config/schema/secrecy.hpp"
+#include "config/secret_findings.hpp"
+#include "node/access/access_admin.hpp"
+#include "node/integration/integration.hpp"
+#include "node/queues/queue_control.hpp"
+#include "rest/server/redaction.hpp"
+#include "server/diagnostics/crash_report.hpp"
+#include "server/diagnostics/log_redaction.hpp"
+#include "server/diagnostics/recommendations.hpp"
+
+namespace meshmq::server {
+
+namespace {
+
+constexpr std::size_t bundled_file_bytes_max = 1024 * 1024;
+
+/// Whole lines only, because the rest of a line cannot be redacted without its beginning.
+void add_file_tail(admin::BundleFiles& files, const std::string& name, const std::string& path) {
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error) return;
+  std::ifstream file(path, std::ios::binary);
+  std::string text(std::min<std::uintmax_t>(size, bundled_file_bytes_max), '\0');
+  const std::uintmax_t skipped = size - text.size();
+  file.seekg(static_cast<std::streamoff>(skipped)).read(text.data(), std::ssize(text));
+  text.resize(static_cast<std::size_t>(file.gcount()));
+  if (skipped != 0) text.replace(0, text.find('\n'), fmt::format("[{} earlier bytes are left out]", skipped));
+  files[name] = file.is_open() ? std::move(text) : "[the file cannot be read]";
+}
+
+std::string describe_build() {
+  utsname system{};
+  ::uname(&system);
+  return fmt::format("MeshMQ {}\ncommit {}\n{} {} {}\n", MESHMQ_VERSION, build_commit(), system.sysname,
+                     system.release, system.machine);
+}
+
+std::uint64_t sum_of_backlog_limits(node::Control& control) {
+  std::uint64_t sum = 0;
+  for (const auto& [name, queue] : control.queues().catalog().all())
+    sum += queue.holds_dead_letters ? 0 : queue.bytes_max;
+  for (const auto& [id, resource] : control.integration().catalog().resources)
+    sum += static_cast<std::uint64_t>(effective_settings(resource)["max_backlog_bytes"].integer());
+  return sum;
+}
+
+}  // namespace
+
+void NodeDiagnostics::attach(admin::Context& context) {
+  context_ = &context;
+  context.diagnostics = this;
+  // These were among the warnings of the configuration.
+  logged_ = config::secret_findings(conf_.current());
+  log_new_findings();
+}
+
+void NodeDiagnostics::log_new_findings() {
+  const Findings former = std::exchange(logged_, exposure_findings());
+  for (const Finding& finding : logged_) {
+    if (std::ranges::count(former, finding) == 0) Logger(&log_).warning("{}", finding.log_line());
+  }
+}
+
+NodeFacts NodeDiagnostics::facts() const {
+  node::Control& control = context_->control;
+  NodeFacts known{
+      .members = control.status().running_nodes,
+      .acl = {control.access().tables().acl_of({node::SubjectKind::everybody, {}}), acl_.own_rules()},
+      .has_acl_backends = control.access().has_acl_backends(),
+      .stored_bytes = control.stats().session_store_bytes,
+      .backlog_limits = sum_of_backlog_limits(control),
+      .descriptors_max = context_->host.runtime().descriptors_max};
+  std::ranges::move(admin::members_that_are_down(*context_), std::back_inserter(known.members));
+  if (conf_.value_of("cluster.discovery") == "static")
+    known.seeds = split_list(conf_.value_of("cluster.static.seeds"));
+  std::error_code error;
+  const auto space = std::filesystem::space(conf_.current().data_dir, error);
+  if (!error) known.free_disk_bytes = space.available;
+  for (const admin::ConfigEntry& entry : conf_.entries()) {
+    if (!entry.pending.empty()) known.pending_keys.push_back(entry.key);
+  }
+  return known;
+}
+
+Findings NodeDiagnostics::checklist_findings() const {
+  node::Control& control = context_->control;
+  const config::Loaded loaded = config::load(conf_.running(), conf_.sources().environment);
+  Findings found = check_deployment(conf_.current(), facts());
+  std::ranges::move(
+      check_recommendations(loaded, control.queues().catalog(), control.integration().catalog()),
+      std::back_inserter(found));
+  return found;
+}
+
+std::function<admin::BundleFiles()> NodeDiagnostics::file_reader() const {
+  return [recent = log_.recent_lines(), log_file = log_.file(), data_dir = conf_.current().data_dir] {
+    admin::BundleFiles files = {{"version.txt", describe_build()}, {"log.txt", recent}};
+    if (!log_file.empty()) {
+      add_file_tail(files, "log.txt", log_file);
+      add_file_tail(files, "log.1.txt", log_file + ".1");
+    }
+    add_file_tail(files, logged_report_name, data_dir + "/" + logged_report_name);
+    return files;
+  };
+}
+
+admin::Diagnostics::Redact NodeDiagnostics::redactor() const {
+  // A client may send a secret as its name. Masking a short, common word would reveal it instead.
+  constexpr std::size_t secret_bytes_min = 8;
+  std::vector<std::string> secrets;
+  for (const auto& [key, setting] : conf_.running().settings) {
+    if (setting.value.size() >= secret_bytes_min && config::is_secret(key)) secrets.push_back(setting.value);
+  }
+  return std::bind_front(redact_log, std::move(secrets));
+}
+
+bool NodeDiagnostics::is_confidential(const admin::ConfigEntry& entry) const {
+  return rest::is_hidden_from_viewers(entry, entry.value) ||
+         config::loggable(entry.key, entry.value, "") != entry.value;
+}
+
+}  // namespace meshmq::server

@@ -1,0 +1,29 @@
+#pragma once
+// The certificate authority of `meshmq init`. Keys and certificates are PEM texts.
+
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+
+namespace meshmq::server {
+
+/// A P-256 key.
+Result<std::string> generate_private_key();
+
+struct CertificateAuthority {
+  static constexpr int own_days = 20 * 365;
+  /// Apple's clients reject more than 825.
+  static constexpr int issued_days = 2 * 365;
+  enum class Use : bool { listeners, links };
+
+  std::string certificate;
+  std::string key;
+
+  static Result<CertificateAuthority> create(const std::string& name);
+  /// `hosts` are names or addresses, at least one.
+  Result<std::string> issue(const std::string& subject_key, const std::vector<std::string>& hosts,
+                            Use use) const;
+};
+
+}  // namespace meshmq::server

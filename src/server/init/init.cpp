@@ -1,0 +1,140 @@
+#include "server/init/init.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "config/anonymous.hpp"
+#include "config/installed.hpp"
+#include "os/system_entropy.hpp"
+#include "server/init/authority.hpp"
+#include "server/init/init_directory.hpp"
+#include "server/init/next_steps.hpp"
+#include "server/init/node_templates.hpp"
+
+namespace meshmq::server {
+
+namespace {
+
+constexpr const char* init_plan_file = "init.json";
+
+std::string random_hex_secret() {
+  os::SystemEntropy entropy;
+  return fmt::format("{:016x}{:016x}", entropy.next(), entropy.next());
+}
+
+/// Assumes that the nodes have MeshMQ installed where this machine has it, or else as a package.
+ClusterPlan plan_new_cluster(const InitOptions& options) {
+  ClusterPlan plan{options.hosts, options.names,
+                   options.in_place || std::ranges::all_of(options.hosts, config::is_loopback)};
+  if (std::error_code error; plan.in_place) {
+    plan.root = std::filesystem::absolute(options.out + "/", error).lexically_normal().parent_path();
+  } else if (const auto file = config::installed_file()) {
+    plan.root = file->substr(0, file->rfind("/etc/meshmq/"));
+  }
+  return plan;
+}
+
+class ClusterFiles {
+ public:
+  ClusterFiles(const InitOptions& options, ClusterPlan plan, CertificateAuthority authority)
+      : options_(options),
+        directory_(options.out),
+        plan_(std::move(plan)),
+        authority_(std::move(authority)) {}
+
+  Result<std::string> create() {
+    const ClusterSecrets secrets{random_hex_secret(), random_hex_secret(), random_hex_secret(),
+                                 random_hex_secret()};
+    files_["ca.pem"] = authority_.certificate;
+    files_["ca.key"] = authority_.key;
+    files_["passwords.txt"] = render_passwords(secrets);
+    files_[init_plan_file] = plan_.to_json();
+    for (const std::string& host : plan_.hosts)
+      add_node(host, render_node_conf(plan_, host, secrets), render_starter_acl());
+    return directory_.create(files_).map([&] { return steps_after_creation(plan_, options_.out); });
+  }
+
+  Result<std::string> extend() {
+    const std::string& model = plan_.hosts.front();
+    for (const std::string& host : options_.added) {
+      const auto adapt = [&](const std::string& text) { return adapt_node_conf(text, plan_, model, host); };
+      add_node(host, directory_.read(model + "/meshmq.conf").map(adapt),
+               directory_.read(model + "/acl.conf"));
+    }
+    return directory_.create(files_).map(
+        [&] { return steps_after_addition(plan_, options_.out, options_.added); });
+  }
+
+  /// The keys stay, so that a node never reads a certificate and a key that do not match.
+  Result<std::string> renew() {
+    for (const std::string& host : plan_.hosts)
+      certify(host, directory_.read(host + "/certs/node.key"), directory_.read(host + "/certs/server.key"));
+    if (!options_.names.empty()) files_[init_plan_file] = plan_.to_json();
+    return directory_.supersede(files_).map([&] { return steps_after_renewal(plan_, options_.out); });
+  }
+
+ private:
+  using Text = Result<std::string>;
+
+  void add_node(const std::string& host, const Text& conf, const Text& acl) {
+    files_[host + "/meshmq.conf"] = conf;
+    files_[host + "/acl.conf"] = acl;
+    files_[host + "/ssl_dist.conf"] = render_link_options(plan_, host);
+    files_[host + "/certs/ca.pem"] = authority_.certificate;
+    const Text& node_key = files_[host + "/certs/node.key"] = generate_private_key();
+    const Text& server_key = files_[host + "/certs/server.key"] = generate_private_key();
+    certify(host, node_key, server_key);
+  }
+
+  void certify(const std::string& host, const Text& node_key, const Text& server_key) {
+    using Use = CertificateAuthority::Use;
+    std::vector<std::string> names = plan_.names;
+    names.insert(names.begin(), host);
+    files_[host + "/certs/node.pem"] = node_key ? authority_.issue(*node_key, {host}, Use::links) : node_key;
+    files_[host + "/certs/server.pem"] =
+        server_key ? authority_.issue(*server_key, names, Use::listeners) : server_key;
+  }
+
+  const InitOptions& options_;
+  const InitDirectory directory_;
+  const ClusterPlan plan_;
+  const CertificateAuthority authority_;
+  InitDirectory::Files files_;
+};
+
+Result<std::string> init_new_cluster(const InitOptions& options) {
+  const ClusterPlan plan = plan_new_cluster(options);
+  if (const auto valid = plan.check(); !valid) return tl::unexpected(valid.error());
+  const auto authority = CertificateAuthority::create("MeshMQ CA " + random_hex_secret().substr(0, 8));
+  if (!authority) return tl::unexpected(authority.error());
+  return ClusterFiles(options, plan, *authority).create();
+}
+
+Result<std::string> init_existing_cluster(const InitOptions& options) {
+  const InitDirectory directory(options.out);
+  auto plan = directory.read(init_plan_file).and_then(ClusterPlan::from_json);
+  if (!plan)
+    return fail(Errc::io, plan.error().message + ". --out must be a directory that `meshmq init` wrote.");
+  plan->hosts = directory.hosts();
+  if (plan->hosts.empty()) return fail(Errc::not_found, options.out + " has no folder of a node");
+  plan->hosts.insert(plan->hosts.end(), options.added.begin(), options.added.end());
+  for (const std::string& name : options.names) {
+    if (std::ranges::count(plan->names, name) == 0) plan->names.push_back(name);
+  }
+  if (const auto valid = plan->check(); !valid) return tl::unexpected(valid.error());
+  const auto certificate = directory.read("ca.pem");
+  const auto key = directory.read("ca.key");
+  if (!certificate || !key) return certificate ? key : certificate;
+  ClusterFiles files(options, *plan, {*certificate, *key});
+  return options.renew ? files.renew() : files.extend();
+}
+
+}  // namespace
+
+Result<std::string> run_init(const InitOptions& options) {
+  if (options.out.empty()) return fail(Errc::invalid_argument, "--out must name a directory");
+  return options.renew || !options.added.empty() ? init_existing_cluster(options) : init_new_cluster(options);
+}
+
+}  // namespace meshmq::server
