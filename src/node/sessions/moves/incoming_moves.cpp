@@ -354,8 +354,14 @@ void IncomingMoves::continue_without(const std::string& node, const std::set<std
     Claim& claim = it->second;
     // The node may still have its session, which is merged when the node is back.
     context_.merges.check(client_id);
-    if (claim.wanted() && !claim.clean_start && context_.ports.promote_replica(node, client_id))
+    const bool resumes = claim.wanted() && !claim.clean_start;
+    if (resumes && context_.ports.promote_replica(node, client_id)) {
       claim.awaits_replica = true;
+    } else if (resumes && !claim.pending()) {
+      // The node may have handed the session over before the request reached it.
+      claim.without.emplace(node, context_.directory.row_at(node, client_id).value_or(unknown_row));
+      ask_holders(client_id, claim);
+    }
     advance(it, now);
   }
 }
