@@ -1,5 +1,8 @@
 # The simulator: the same node::Control and node::Worker that the server runs, on a virtual network.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
+if(MESHMQ_SANITIZE)
+  list(FILTER sources EXCLUDE REGEX "/allocator.cpp$")
+endif()
 add_executable(meshmq_sim ${sources})
 target_include_directories(meshmq_sim PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(meshmq_sim PRIVATE meshmq_node)
@@ -38,7 +41,7 @@ meshmq_sim_test(clocks SEEDS 60 OPTIONS --clocks --nodes 3 FIXED 146 1391 1575 4
 meshmq_sim_test(clocks_of_four OPTIONS --clocks --nodes 4 FIXED 3804)
 meshmq_sim_test(race SEEDS 20 OPTIONS --race)
 meshmq_sim_test(restarts SEEDS 60 OPTIONS --restarts)
-meshmq_sim_test(combined SEEDS 1000 OPTIONS --combined --min-checked 65)
+meshmq_sim_test(combined SEEDS 1000 OPTIONS --combined --min-checked 80)
 meshmq_sim_test(combined FIXED 19609 OPTIONS --combined --without few_ids,small_budget)
 meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish,qos2,wills)
 meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all)

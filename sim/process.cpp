@@ -98,8 +98,11 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
     process_.dial_forward(index_, slot, node);
   }
   std::size_t link_send(node::LinkId link, Gathered frame) override {
-    const Network::Backlog backlog =
-        process_.network_.forward(link.value, process_.name(), in_one_piece(frame));
+    std::string bytes = in_one_piece(frame);
+    if (const auto it = process_.forwarding_.find(link.value);
+        it != process_.forwarding_.end() && !it->second.dialed.empty())
+      process_.universe_.forwarded(link.value, process_.name(), it->second.dialed, bytes);
+    const Network::Backlog backlog = process_.network_.forward(link.value, process_.name(), std::move(bytes));
     if (backlog.bytes == 0) return 0;
     drained_at_[link.value] = backlog.drained_at;
     process_.at(backlog.drained_at, [this, link] {
@@ -335,6 +338,8 @@ void Process::post(std::size_t worker, std::function<void(node::Worker&, Now)> c
 void Process::to_worker(node::WorkerIndex worker, node::ToWorker message) {
   if (const std::string text = universe_.traces() ? describe(message) : ""; !text.empty())
     universe_.log(name(), LogLevel::debug, text);
+  if (const auto* placed = get_if<node::PlacementChanged>(&message); placed != nullptr && worker.value == 0)
+    universe_.placement_changed(name(), *placed->now);
   auto shared = std::make_shared<node::ToWorker>(std::move(message));
   later(last_to_worker_[worker.value], [this, worker, shared] {
     const std::string client_id = client_id_of(*shared);
@@ -421,6 +426,7 @@ void Process::store(node::StoreBatch batch) {
 }
 
 void Process::JournalDisk::store(node::StoreBatch batch) {
+  process.universe_.journal_written(process.name(), batch);
   Disk& disk = process.universe_.disk(process.name());
   disk.write(std::move(batch), [alive = process.weak_from_this()](node::StoreOutcome outcome) {
     if (const auto keep = alive.lock()) keep->journal_disk_.answer(node::JournalStored{std::move(outcome)});
@@ -490,6 +496,7 @@ void Process::frame(std::uint64_t link, const std::string& bytes) {
     return with_control([&](node::Control& control, Now n) { control.link_frame(node, bytes, n); });
   }
   if (const auto it = forwarding_.find(link); it != forwarding_.end()) {
+    if (!it->second.dialed.empty()) universe_.responded(link, bytes);
     shells_[it->second.worker]->run(
         [&](node::Worker& w, Now n) { w.link_frame(node::LinkId(link), bytes, n); });
   }

@@ -61,6 +61,12 @@ class Universe {
   virtual bool traces() const { return false; }
   /// Called before and after a worker handles a request that concerns this session.
   virtual void session_touched(const std::string&) {}
+  /// A frame from the node that has opened a forwarding link, and a response to it.
+  virtual void forwarded(std::uint64_t /*link*/, const std::string& /*from*/, const std::string& /*to*/,
+                         std::string_view /*frame*/) {}
+  virtual void responded(std::uint64_t /*link*/, std::string_view /*frame*/) {}
+  virtual void journal_written(const std::string& /*node*/, const node::StoreBatch&) {}
+  virtual void placement_changed(const std::string& /*node*/, const node::SessionPlacement&) {}
   Scheduler scheduler;
 };
 

@@ -12,7 +12,7 @@ std::shared_ptr<Process> Scenario::find(const std::string& node) {
 }
 
 void Scenario::log(const std::string& node, LogLevel level, std::string_view text) {
-  note(fmt::format("{} [{}] {}", node, to_string(level), text));
+  if (verbose_) note(fmt::format("{} [{}] {}", node, to_string(level), text));
   if (level == LogLevel::error) violated(fmt::format("{} logs: {}", node, text));
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/combined/audit.hpp"
+#include "sim/combined/evidence.hpp"
 #include "sim/combined/maintenance.hpp"
 #include "sim/combined/queues.hpp"
 #include "sim/combined/troubles.hpp"
@@ -13,6 +14,8 @@ namespace {
 
 /// Longer than cluster.dead_node_wills, after which a silent node fails over.
 constexpr Micros settling_time_max = 100_s;
+/// The operator has removed a lost node by then.
+constexpr Micros removal_time_max = 20_s;
 
 }  // namespace
 
@@ -65,9 +68,18 @@ void Combined::form_cluster() {
 
 void Combined::come_to_rest() {
   over_ = true;
-  // IDs are kept for an hour after a node was removed, because it may join again.
-  const bool with_ids = random_.percent(2) && names_.size() == plan_.nodes;
+  const bool with_ids = random_.percent(2) || awaits_ids_;
+  const bool removed = names_.size() != plan_.nodes;
   scheduler.run_until(std::max(scheduler.now_us(), calm_at_));
+  await_checks(with_ids && !removed);
+  if (!with_ids || !removed || !outcome_.violations.empty()) return;
+  // IDs are kept for an hour after a node was removed, because it may join again.
+  wait(removal_time_max);
+  for (const std::string& node : names_) set_clock(node, clock_errors_[node] + 3'630'000);
+  await_checks(true);
+}
+
+void Combined::await_checks(bool with_ids) {
   Violations found;
   for (const Micros end = scheduler.now_us() + settling_time_max; scheduler.now_us() < end;) {
     wait(1_s);
@@ -92,6 +104,14 @@ void Combined::probe_recovery() {
   come_to_rest();
 }
 
+void Combined::note_evidence() {
+  note("outages:" + describe_outages(history_));
+  for (const Client& client : clients_)
+    note("session " + client.device->id() + ":" + describe(history_.session(client.device->id())));
+  for (MessageId message = 0; message < ledger_.entries().size(); ++message)
+    note("trail " + std::to_string(message) + ":" + describe(trails_.of(message)));
+}
+
 Outcome Combined::run(const std::function<void(Combined&)>& script) {
   note(plan_.describe());
   form_cluster();
@@ -103,6 +123,7 @@ Outcome Combined::run(const std::function<void(Combined&)>& script) {
   if (outcome_.faults != 0 && outcome_.violations.empty()) probe_recovery();
   if (plan_.verifying && outcome_.violations.empty()) check_that_verify_repairs();
   if (counted().ids_dropped != 0) history_.note_dropped_ids();
+  if (verbose_) note_evidence();
   audit(deliveries_, ledger_, excuses_, outcome_);
   if (!outcome_.violations.empty()) outcome_.violations.front() += " [" + plan_.describe() + "]";
   outcome_.events = scheduler.executed();

@@ -42,6 +42,19 @@ class Combined final : public Scenario {
 
   void log(const std::string& node, LogLevel level, std::string_view text) override;
   void session_touched(const std::string& client_id) override { history_.locate(client_id); }
+  void forwarded(std::uint64_t link, const std::string& from, const std::string& to,
+                 std::string_view frame) override {
+    trails_.sent(link, from, to, frame, scheduler.now_us());
+  }
+  void responded(std::uint64_t link, std::string_view frame) override {
+    trails_.received(link, frame, scheduler.now_us());
+  }
+  void journal_written(const std::string& node, const node::StoreBatch& batch) override {
+    trails_.written(node, batch, scheduler.now_us());
+  }
+  void placement_changed(const std::string& node, const node::SessionPlacement& placement) override {
+    history_.set_replicas(node, placement.replica_nodes);
+  }
 
   // --- steps: faults.cpp
   void wait(Micros time) { scheduler.run_until(scheduler.now_us() + time); }
@@ -72,6 +85,8 @@ class Combined final : public Scenario {
   void take_offline(std::size_t client, Micros time);
   /// Clients no longer disconnect by themselves.
   void keep_connections() { disconnecting_ = false; }
+  /// The run goes on until the disks have no IDs of messages any more.
+  void await_expiry_of_ids() { awaits_ids_ = true; }
   void stop_publishing() { publishing_ = false; }
   /// The destinations of sinks and bridges accept nothing for this time.
   void take_sinks_down(Micros time);
@@ -90,7 +105,8 @@ class Combined final : public Scenario {
     std::string filter{};
     Ledger::Subscriptions subscription = 0;
     bool wanted = false;
-    Span change{0, 0};  ///< from the last SUBSCRIBE or UNSUBSCRIBE to its acknowledgement
+    Span change{0, 0};      ///< from the last SUBSCRIBE or UNSUBSCRIBE to its acknowledgement
+    Span held{Span::open};  ///< from the last SUBACK to the next UNSUBSCRIBE
   };
 
   struct Client {
@@ -114,7 +130,9 @@ class Combined final : public Scenario {
   // --- combined.cpp
   void form_cluster();
   void come_to_rest();
+  void await_checks(bool with_ids);
   void probe_recovery();
+  void note_evidence();
   const std::string& any_node() { return names_[random_.below(names_.size())]; }
   /// Null unless the node accepts clients.
   std::shared_ptr<Process> serving(const std::string& node);
@@ -184,7 +202,8 @@ class Combined final : public Scenario {
   std::deque<Client> clients_;
   Ledger ledger_;
   History history_{*this, names_};
-  Excuses excuses_{plan_, ledger_, history_};
+  Trails trails_;
+  Excuses excuses_{plan_, ledger_, history_, trails_};
   std::vector<Delivery> deliveries_;
   std::map<std::string, std::unique_ptr<Destinations>> destinations_;  ///< by node
   Ledger::Subscriptions sink_ = 0;
@@ -210,6 +229,7 @@ class Combined final : public Scenario {
   bool publishing_ = false;
   bool disconnecting_ = true;
   bool over_ = false;
+  bool awaits_ids_ = false;
 };
 
 }  // namespace meshmq::sim

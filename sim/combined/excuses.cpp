@@ -12,6 +12,10 @@ constexpr Micros commit_time = 400_ms;
 constexpr Micros relay_time = 300_ms;
 /// And for this time, other nodes may still route to the former node.
 constexpr Micros forwarding_time = 1_s;
+/// A write that a full disk has refused is repeated after this time.
+constexpr Micros write_retry_time = 1_s;
+/// A member keeps the row of a message for this time after giving it back to its group.
+constexpr Micros give_back_time = 1_s;
 constexpr Excuse two_sessions = "a client has two sessions";
 constexpr unsigned unreachable = Outage::down | Outage::partition | Outage::disk_stall;
 
@@ -36,6 +40,58 @@ unsigned Excuses::splits() const {
   return Outage::disk_stall | Outage::slow_link | (plan_.config.pauses_minority() ? 0U : Outage::partition);
 }
 
+bool Excuses::was_interrupted(const std::string& node, Span when) const {
+  when.end += commit_time;
+  const auto fails_in = [&](Span time) {
+    // Behind a broken link, a node keeps its replica until it pauses.
+    const auto is_lost = [&](const SessionHistory::Stay& replica) {
+      return replica.span.end != Span::open && time.contains(replica.span.end);
+    };
+    if (history_.any(Outage::partition, time) && std::ranges::any_of(history_.replicas(node), is_lost))
+      return true;
+    return history_.any(unreachable & ~Outage::stop, time, [&](const Outage& outage) {
+      return outage.affects(node) && time.contains(outage.span.begin);
+    });
+  };
+  // The disk of its replica keeps the earlier state for as long as it cannot write.
+  return fails_in(when) ||
+         history_.any(Outage::disk_full | Outage::disk_stall | Outage::crash, when, [&](const Outage& disk) {
+           if (disk.node != node && !when.contains(disk.span.begin)) return false;
+           return fails_in(
+               {when.begin,
+                disk.span.end + (disk.kind == Outage::disk_full ? write_retry_time : 0) + commit_time});
+         });
+}
+
+Micros Excuses::last_copy(const Delivery& delivery) const {
+  Micros last = delivery.at;
+  const Trail& trail = trails_.of(delivery.message);
+  for (const Trail::Hop& hop : trail.hops) last = std::max(last, hop.span.begin);
+  for (const Trail::Buffering& buffering : trail.bufferings) last = std::max(last, buffering.span.end);
+  return last;
+}
+
+const SessionHistory::Stay* Excuses::queued_at_once(const Delivery& delivery) const {
+  const Ledger::Entry& entry = ledger_.entries()[delivery.message];
+  if (entry.retransmitted || broker::is_lane(delivery.session)) return nullptr;
+  for (const SessionHistory::Stay& stay : history_.session(delivery.session).stays) {
+    const auto is_there_until = [&](Micros committed) {
+      const Span when{entry.published_at, std::min(committed, delivery.at)};
+      const auto is_of_node = [&](const Outage& outage) { return outage.node == stay.node; };
+      return stay.span.contains(when.begin) && stay.span.contains(when.end) &&
+             when.end - when.begin < relay_time && !history_.any(Outage::down, when, is_of_node);
+    };
+    const auto leads_there = [&](const Trail::Hop& hop) {
+      return hop.to == stay.node && hop.group.empty() && is_there_until(hop.span.end);
+    };
+    if (entry.sent_to.contains(stay.node)
+            ? is_there_until(entry.acknowledged_at)
+            : std::ranges::any_of(trails_.of(delivery.message).hops, leads_there))
+      return &stay;
+  }
+  return nullptr;
+}
+
 bool Excuses::had_two_sessions(const std::string& client_id, Span when, bool both_used) const {
   // A queue goes on with a new lane, and the old one can be merged before its node serves again.
   const auto strands_lane = [&](const Outage& outage) {
@@ -52,16 +108,32 @@ bool Excuses::had_two_sessions(const std::string& client_id, Span when, bool bot
   });
 }
 
-/// Any other node can be the replica node, because a failed one is replaced.
+bool Excuses::had_healthy_replica(const std::string& node, Span when) const {
+  return std::ranges::any_of(history_.replicas(node), [&](const SessionHistory::Stay& replica) {
+    return replica.span.contains(when.begin) &&
+           !history_.any(~Outage::slowness, when,
+                         [&](const Outage& outage) { return outage.affects(replica.node); });
+  });
+}
+
 bool Excuses::failed_with_replica(const std::string& client_id, Span when) const {
   if (plan_.config.session_copies == 0) return false;
   when.end += 3 * commit_time;
   const SessionHistory& session = history_.session(client_id);
+  // A session that only returns with its node has lost nothing.
   const auto had_session = [&](const Outage& outage) {
-    return session.was_on(outage.node, outage.span) || session.was_on(outage.peer, outage.span);
+    const auto continues_it = [&](const SessionHistory::Stay& stay) {
+      const auto brought_it = [&](Span move) {
+        return move.end == stay.span.begin && move.end - move.begin < relay_time;
+      };
+      return outage.span.widened(commit_time, 2_s).contains(stay.span.begin) &&
+             (stay.span.begin < outage.span.begin || std::ranges::none_of(session.moves, brought_it));
+    };
+    return (session.was_on(outage.node, outage.span) || session.was_on(outage.peer, outage.span)) &&
+           std::ranges::any_of(session.stays, continues_it);
   };
   return history_.any(unreachable, {when.begin}, [&](const Outage& one) {
-    return had_session(one) &&
+    return had_session(one) && !(one.peer.empty() && had_healthy_replica(one.node, one.span)) &&
            history_.any(
                unreachable | Outage::disk_full, one.span.widened(commit_time, 0), [&](const Outage& other) {
                  const bool distinct = one.node != other.node || one.peer != other.peer;
@@ -90,7 +162,7 @@ bool Excuses::move_was_interrupted(const std::string& client_id, Span when) cons
   return std::ranges::any_of(session.moves, [&](Span move) {
     move.end += relay_time;
     // Large queues can stall a narrow link for longer than a move waits.
-    const bool stalled = plan_.faults == FaultKind::maintenance && when.end - when.begin > 1_s &&
+    const bool stalled = plan_.faults == FaultKind::maintenance && when.end - move.begin > 3_s &&
                          history_.any(Outage::slowness, move);
     if (stalled && move.overlaps(when)) return true;
     // A node behind a broken link routes to the former node until the link is back.
@@ -116,13 +188,18 @@ bool Excuses::was_buffered(const Delivery& delivery, const History::Test& test) 
 }
 
 bool Excuses::failed_with_buffer(const Delivery& delivery) const {
-  const Ledger::Entry& entry = ledger_.entries()[delivery.message];
-  return was_buffered(delivery, [&](const Outage& cause) {
-    const Span buffered{entry.published_at, std::min(delivery.at, cause.span.end + relay_time)};
-    return history_.any(Outage::down, buffered, [&](const Outage& failure) {
-      return &failure != &cause && entry.sent_to.contains(failure.node);
-    });
-  });
+  const SessionHistory& session = history_.session(delivery.session);
+  const Trail& trail = trails_.of(delivery.message);
+  return std::ranges::any_of(
+             trail.bufferings,
+             [&](const Trail::Buffering& buffering) {
+               const Span held{buffering.span.begin, std::min(buffering.span.end, delivery.at)};
+               const auto is_of_node = [&](const Outage& failure) { return failure.node == buffering.node; };
+               return held.begin <= held.end &&
+                      session.was_on(buffering.target, transit(delivery).widened(forwarding_time, 0)) &&
+                      history_.any(Outage::down, held, is_of_node);
+             }) &&
+         was_buffered(delivery, [](const Outage&) { return true; });
 }
 
 /// They are merged by time when one node restarts or fails over, if all parts come soon.
@@ -137,27 +214,34 @@ bool Excuses::buffers_are_not_merged(const Delivery& delivery) const {
 /// A message goes to another member if its node has not confirmed it, or if the confirmation is forgotten.
 bool Excuses::group_was_disturbed(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
-  const Span accepted = acceptance_of(entry);
-  const Span when{accepted.begin, std::max(accepted.end, delivery.at + 3 * commit_time)};
-  const bool confirmed =
-      entry.acknowledged_at >= 0 && entry.acknowledged_at - entry.published_at < relay_time;
-  const bool in_time = confirmed && delivery.at <= accepted.end;
-  const bool at_once = in_time && delivery.at - entry.published_at < 20_ms && !entry.sent_to.empty();
-  const SessionHistory& member = history_.session(delivery.session);
-  const auto is_on_path = [&](const std::string& node) {
-    return entry.sent_to.contains(node) || member.was_on(node, when.widened(forwarding_time, 0));
+  const Trail& trail = trails_.of(delivery.message);
+  const Span whole{entry.published_at, std::max(delivery.at, acceptance_of(entry).end)};
+  // The ledger does not know where a bridge or the timer of a delay has routed it.
+  if (entry.sent_to.empty() &&
+      history_.any(unreachable, whole.widened(0, commit_time), begins_in(whole.widened(0, commit_time))))
+    return true;
+  const auto at_origin = [&](const std::string& node) { return was_interrupted(node, whole); };
+  const auto on_link = [&](const Trail::Hop& hop) {
+    if (hop.group != delivery.group) return false;
+    const auto is_of_link = [&](const Outage& outage) {
+      return outage.affects(hop.from) || outage.affects(hop.to);
+    };
+    const bool overdue = hop.span.end - hop.span.begin > forwarding_time;
+    return (overdue && history_.any(unreachable | Outage::slow_link, hop.span, is_of_link)) ||
+           was_interrupted(hop.to, {hop.span.begin, std::max(hop.span.begin, delivery.at)});
   };
-  // A full disk keeps the message as undelivered, until its node fails.
-  const auto ends_in_failure = [&](const Outage& full) {
-    return is_on_path(full.node) && history_.any(Outage::down, full.span);
+  const auto in_buffer = [&](const Trail::Buffering& buffering) {
+    return (buffering.target == delivery.group || buffering.is_for_any_group()) &&
+           was_interrupted(buffering.node, buffering.span.widened(0, give_back_time));
   };
-  if (history_.any(Outage::disk_full, when, ends_in_failure)) return true;
-  return history_.any(unreachable | Outage::slow_link, when, [&](const Outage& outage) {
-    // A message that came at once was not meant for another member first.
-    if (at_once && !is_on_path(outage.node) && !is_on_path(outage.peer)) return false;
-    // A node that is known to be down is not chosen.
-    return !in_time || (outage.kind & Outage::down) == 0 || when.contains(outage.span.begin);
-  });
+  const auto in_session = [&](const SessionHistory::Stay& stay) {
+    return stay.span.overlaps({entry.published_at, delivery.at}) &&
+           was_interrupted(stay.node, {std::max(stay.span.begin, entry.published_at),
+                                       std::min(stay.span.end, delivery.at)});
+  };
+  return std::ranges::any_of(entry.sent_to, at_origin) || std::ranges::any_of(trail.hops, on_link) ||
+         std::ranges::any_of(trail.bufferings, in_buffer) ||
+         std::ranges::any_of(history_.session(delivery.session).stays, in_session);
 }
 
 bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
@@ -174,9 +258,16 @@ bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
 bool Excuses::took_two_paths(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Span accepted = acceptance_of(entry);
-  const auto relays = [&](Span move) { return move.widened(0, 5_s).overlaps(accepted); };
+  const auto relays = [&](Span move) { return move.widened(0, forwarding_time).overlaps(accepted); };
   if (entry.retransmitted || std::ranges::any_of(history_.session(delivery.session).moves, relays))
     return true;
+  const auto routes_again = [&](const std::string& node) { return was_interrupted(node, accepted); };
+  const auto is_replayed = [&](const Trail::Buffering& buffering) {
+    return history_.session(delivery.session).was_on(buffering.target, {0, buffering.span.end});
+  };
+  if (std::ranges::none_of(entry.sent_to, routes_again) &&
+      std::ranges::none_of(trails_.of(delivery.message).bufferings, is_replayed))
+    return false;
   return history_.any(unreachable | Outage::slow_link, accepted.widened(1_s, 0), [&](const Outage& cause) {
     const auto is_another = [&](const Outage& other) { return &other != &cause; };
     // A message for a session that runs elsewhere is both sent and buffered.
@@ -203,13 +294,17 @@ Excuse Excuses::of_sessions(const Delivery& delivery, Span when) const {
   if (const Excuse excuse = for_undone_change(delivery.session, when); !excuse.empty()) return excuse;
   // The publisher's session matters only for what it sends again.
   if (!entry.retransmitted) return {};
-  return for_undone_change(entry.publication.publisher, {entry.published_at, entry.last_sent_at});
+  // Its second session routes the first transmission, even if the client never connects to it.
+  const Span sending{entry.published_at, entry.last_sent_at};
+  if (had_two_sessions(entry.publication.publisher, sending, false)) return two_sessions;
+  return for_undone_change(entry.publication.publisher, sending);
 }
 
 Excuse Excuses::for_duplicate(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Span accepted = acceptance_of(entry);
-  if (delivery.shared && group_was_disturbed(delivery)) return "a shared subscription loses a node or link";
+  if (!delivery.group.empty() && group_was_disturbed(delivery))
+    return "a shared subscription loses a node or link";
   if (entry.publication.delay_s != 0 && fell_due_in_failure(delivery))
     return "a delayed message falls due in a failure";
   if (entry.publication.delay_s != 0 && plan_.config.rules.pass_hooks && plan_.republishing &&
@@ -219,11 +314,24 @@ Excuse Excuses::for_duplicate(const Delivery& delivery) const {
   if (entry.retransmitted && plan_.republishing && plan_.delaying &&
       history_.any(Outage::disk_full, accepted, of_publisher))
     return "a rule republishes to $delayed/ on a full disk";
+  const auto ends_in_failure = [&](const Outage& disk) {
+    return of_publisher(disk) &&
+           history_.any(
+               unreachable, disk.span.widened(0, write_retry_time + commit_time),
+               [&](const Outage& failure) { return &failure != &disk && failure.affects(disk.node); });
+  };
   if (entry.sent_to.size() > 1 &&
-      history_.any(Outage::disk_stall | Outage::disk_full, accepted, of_publisher) &&
+      history_.any(Outage::disk_stall | Outage::disk_full, accepted, ends_in_failure) &&
       history_.any(Outage::down, {accepted.begin}, of_publisher))
     return "a publisher leaves a slow disk, whose node fails";
   if (history_.dropped_ids() && took_two_paths(delivery)) return "a bound on message IDs is reached";
+  // A new session does not know what the first one has delivered.
+  const auto takes_copy = [&](Span doubled) {
+    return doubled.overlaps({delivery.at, last_copy(delivery)}) &&
+           had_two_sessions(delivery.session, doubled, true) &&
+           (plan_.config.session_copies == 0 || history_.any(Outage::down, doubled));
+  };
+  if (std::ranges::any_of(history_.session(delivery.session).doubled, takes_copy)) return two_sessions;
   return of_sessions(delivery, {delivery.at, delivery.at});
 }
 
@@ -234,6 +342,15 @@ Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const 
       (history_.any(Outage::any, when) || took_two_paths(delivery)))
     return "published before the subscription";
   if (may_return_after_drop(delivery)) return "an evicted or expired message returns";
+  if (const SessionHistory::Stay* stay = queued_at_once(delivery)) {
+    // Its place in that queue is fixed, so only another session can deliver a later message first.
+    const SessionHistory& session = history_.session(delivery.session);
+    const auto is_elsewhere = [&](const SessionHistory::Stay& visit) {
+      return visit.node != stay->node && visit.span.overlaps(when);
+    };
+    if (stay->span.contains(delivery.at) && std::ranges::none_of(session.visits, is_elsewhere)) return {};
+    return had_two_sessions(delivery.session, when, false) ? two_sessions : of_sessions(delivery, when);
+  }
   const bool switched = entry.sent_to.size() > 1 || entry.sent_to != ledger_.entries()[later].sent_to;
   if (switched && buffers_are_not_merged(delivery))
     return "a publisher switches nodes while messages are buffered";

@@ -6,6 +6,7 @@
 
 #include "sim/combined/history.hpp"
 #include "sim/combined/ledger.hpp"
+#include "sim/combined/trails.hpp"
 
 namespace meshmq::sim {
 
@@ -16,7 +17,7 @@ struct Delivery {
   std::string session;  ///< that queued the message: the client's own, or the lane of a work queue
   Micros at = 0;
   Micros subscribed_at = 0;  ///< the time of the SUBACK
-  bool shared = false;
+  std::string group{};       ///< the filter, if it is that of a shared or exclusive subscription
   bool small_queue = false;
   bool once = false;     ///< it is promised exactly once
   bool ordered = false;  ///< it is promised in order
@@ -29,8 +30,8 @@ using Excuse = std::string_view;
 /// broken. So the deliveries without one are those that were really checked.
 class Excuses {
  public:
-  Excuses(const Plan& plan, const Ledger& ledger, const History& history)
-      : plan_(plan), ledger_(ledger), history_(history) {}
+  Excuses(const Plan& plan, const Ledger& ledger, const History& history, const Trails& trails)
+      : plan_(plan), ledger_(ledger), history_(history), trails_(trails) {}
 
   /// Why the message may come again after this delivery.
   Excuse for_duplicate(const Delivery& delivery) const;
@@ -46,7 +47,14 @@ class Excuses {
   unsigned splits() const;
   /// `both_used`: only if its client may have connected to both.
   bool had_two_sessions(const std::string& client_id, Span when, bool both_used) const;
+  /// Whether the node, or one of its links, failed before what it did during `when` was on the disks.
+  bool was_interrupted(const std::string& node, Span when) const;
+  /// Until this time a node or the publisher had a copy of the message that it could send.
+  Micros last_copy(const Delivery& delivery) const;
+  /// Where the session was, if the message reached it there at the first attempt.
+  const SessionHistory::Stay* queued_at_once(const Delivery& delivery) const;
   bool failed_with_replica(const std::string& client_id, Span when) const;
+  bool had_healthy_replica(const std::string& node, Span when) const;
   bool move_was_interrupted(const std::string& client_id, Span when) const;
   /// Whether an outage that passes `test` has made the message wait on the node that accepted it.
   bool was_buffered(const Delivery& delivery, const History::Test& test) const;
@@ -61,6 +69,7 @@ class Excuses {
   const Plan& plan_;
   const Ledger& ledger_;
   const History& history_;
+  const Trails& trails_;
 };
 
 }  // namespace meshmq::sim

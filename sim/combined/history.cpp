@@ -122,6 +122,20 @@ void History::second_session(const std::string& client_id) {
   if (!is_open(doubled) && cause != outages_.end()) doubled.push_back({cause->span.begin});
 }
 
+void History::set_replicas(const std::string& node, const std::vector<std::string>& replica_nodes) {
+  std::set<std::string> added(replica_nodes.begin(), replica_nodes.end());
+  for (SessionHistory::Stay& replica : replicas_[node]) {
+    if (replica.span.end == Span::open && added.erase(replica.node) == 0) replica.span.end = now();
+  }
+  for (const std::string& other : added) replicas_[node].push_back({other, {now()}});
+}
+
+const std::vector<SessionHistory::Stay>& History::replicas(const std::string& node) const {
+  static const std::vector<SessionHistory::Stay> none;
+  const auto it = replicas_.find(node);
+  return it == replicas_.end() ? none : it->second;
+}
+
 bool History::any(unsigned kinds, Span when, const Test& test) const {
   return std::ranges::any_of(outages_, [&](const Outage& outage) {
     return (outage.kind & kinds) != 0 && outage.span.overlaps(when) && (!test || test(outage));

@@ -9,20 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/combined/span.hpp"
 #include "sim/process.hpp"
 
 namespace meshmq::sim {
-
-struct Span {
-  static constexpr Micros open = INT64_MAX / 2;
-
-  Micros begin = 0;
-  Micros end = open;
-
-  bool overlaps(Span other) const { return begin <= other.end && other.begin <= end; }
-  bool contains(Micros time) const { return overlaps({time, time}); }
-  Span widened(Micros before, Micros after) const { return {begin - before, end + after}; }
-};
 
 struct Outage {
   /// Bits, so that a query can name several.
@@ -83,6 +73,8 @@ class History {
   /// The client was given a new session, although it has one.
   void second_session(const std::string& client_id);
 
+  /// These nodes have a complete replica of the node's journal from now on.
+  void set_replicas(const std::string& node, const std::vector<std::string>& replica_nodes);
   /// A node has counted message IDs that it dropped at a bound.
   void note_dropped_ids() { dropped_ids_ = true; }
 
@@ -90,6 +82,8 @@ class History {
   using Test = std::function<bool(const Outage&)>;
   bool any(unsigned kinds, Span when, const Test& test = nullptr) const;
   const SessionHistory& session(const std::string& client_id) const;
+  /// Where the complete replicas of a node were, as far as that node knew.
+  const std::vector<SessionHistory::Stay>& replicas(const std::string& node) const;
 
  private:
   Micros now() const { return universe_.scheduler.now_us(); }
@@ -103,6 +97,7 @@ class History {
   std::set<std::string> nodes_;  ///< including those that are leaving
   std::vector<Outage> outages_;
   std::map<std::string, SessionHistory> sessions_;
+  std::map<std::string, std::vector<SessionHistory::Stay>> replicas_;
   bool polling_ = false;
   bool dropped_ids_ = false;
 };

@@ -31,6 +31,25 @@ void lose_subscribers_node(Combined& run) {
   run.wait(4_s);
 }
 
+void outlast_removal(Combined& run) {
+  run.await_expiry_of_ids();
+  lose_subscribers_node(run);
+}
+
+/// A broken link holds back the request for a session, until its node has handed it to a third one and stopped.
+void stop_before_request_arrives(Combined& run) {
+  const std::vector<std::string>& nodes = run.nodes();
+  run.keep_connections();
+  run.visit(0, nodes[1], true);
+  run.wait(2_s);
+  run.partition(nodes[2], nodes[3], 8_s);
+  run.wait(2900_ms);
+  run.visit(0, nodes[2], true);
+  run.wait(1600_ms);
+  run.stop(nodes[1], [&run] { run.start(run.nodes()[1]); });
+  run.wait(6_s);
+}
+
 void isolate_subscribers_node(Combined& run) {
   run.isolate(run.node_of(0), 12_s);
   run.wait(13_s);
@@ -450,6 +469,7 @@ void buffer_many(Combined& run) {
 
 std::vector<Regression> maintenance_regressions() {
   return {
+      {"ids_after_removal", {{"qos2"}, "losses", 3}, outlast_removal},
       {"new_identifier_after_move", {{"resubscribe", "qos2"}, "none", 3}, keep_moving},
       {"long_buffer_at_failover", {{"few_ids"}, "losses", 3, 1}, buffer_many<true>},
       {"long_buffer_at_restart", {{"few_ids"}, "losses", 3, 0}, buffer_many<false>},
@@ -488,6 +508,7 @@ std::vector<Regression> minority_regressions() {
       {"minority_at_random",
        {.faults = "losses", .with = {"pause_minority", "wandering"}},
        Minority::partition_at_random},
+      {"handover_during_request", {{"pause_minority"}, "crashes", 4, 0}, stop_before_request_arrives},
       {"minority_in_turn", {{"pause_minority", "api"}, "losses", 3, 1}, Minority::resume_beside_paused_node},
       {"minority_wills", {{"pause_minority", "wills"}, "losses", 3, 0}, Minority::outlast_wills},
       {"minority_restart", {{"pause_minority"}, "losses", 3}, Minority::restart_all},

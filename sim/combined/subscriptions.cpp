@@ -27,7 +27,11 @@ void Combined::change_subscriptions(Client& client) {
   second.change = {scheduler.now_us()};
   note(fmt::format("{} {} {}", client.device->id(), second.wanted ? "subscribes to" : "unsubscribes from",
                    second.filter));
-  const auto confirmed = [this, &second] { second.change.end = scheduler.now_us(); };
+  second.held = second.wanted ? Span{Span::open} : Span{second.held.begin, scheduler.now_us()};
+  const auto confirmed = [this, &second] {
+    second.change.end = scheduler.now_us();
+    if (second.wanted) second.held.begin = second.change.end;
+  };
   if (second.wanted) return client.device->subscribe(second.filter, confirmed);
   ledger_.cancel(second.subscription);
   client.device->unsubscribe(second.filter, confirmed);

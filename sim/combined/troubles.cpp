@@ -60,8 +60,11 @@ void Troubles::slow_link() {
   run_.note("the links to " + node_ + " are slow");
   const Micros time = 6_s + run_.up_to(10_s);
   run_.history_.begin(Outage::slow_link, node_, time);
-  for (int links = 0; links < 2; ++links)
-    run_.network_.throttle(other_node(), node_, 20 + run_.up_to(400), time);
+  for (int links = 0; links < 2; ++links) {
+    // Compilers evaluate arguments in different orders, and a seed must not depend on that.
+    const Micros rate = 20 + run_.up_to(400);
+    run_.network_.throttle(other_node(), node_, rate, time);
+  }
   watch(2_s);
   watch_at_leisure(time - 1_s);
 }

@@ -102,7 +102,7 @@ void Combined::lost_session(Client& client) {
   excuse.empty() ? violated(id + " lost its session")
                  : note(fmt::format("{} begins a new session: {}", id, excuse));
   history_.second_session(id);
-  client.second.change.end = Span::open;
+  client.subscribed_at = client.second.change.end = client.second.held.begin = Span::open;
 }
 
 void Combined::disconnect(Client& client) {
@@ -246,7 +246,8 @@ void Combined::record(const Client& client, MessageId message, Ledger::Subscript
   const bool job = is_ordered_job(plan_, client.plan, message);
   if (!job && (client.plan.role != ClientPlan::Role::persistent || !client.plan.source.empty())) return;
   const bool shared = !job && topic::is_shared(client.plan.filter);
-  const Micros second_since = client.second.wanted ? client.second.change.end : Span::open;
+  const Span held = client.second.held;
+  const Micros second_since = ledger_.entries()[message].published_at < held.end ? held.begin : Span::open;
   deliveries_.push_back(
       {.message = message,
        .subscription = subscription,
@@ -254,7 +255,7 @@ void Combined::record(const Client& client, MessageId message, Ledger::Subscript
        .session = job ? job_lane() : client.device->id(),
        .at = scheduler.now_us(),
        .subscribed_at = subscription == client.subscription ? client.subscribed_at : second_since,
-       .shared = shared,
+       .group = shared ? client.plan.filter : "",
        .small_queue = client.plan.small_queue,
        .once = !job && publication.qos == mqtt::QoS::exactly_once,
        .ordered = !shared && publication.is_ordered()});
