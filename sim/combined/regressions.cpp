@@ -50,6 +50,22 @@ void stop_before_request_arrives(Combined& run) {
   run.wait(6_s);
 }
 
+/// The former owner takes the session back, while its client has long been waiting on the third node.
+void lose_power_during_move(Combined& run) {
+  const std::vector<std::string>& nodes = run.nodes();
+  run.keep_connections();
+  run.visit(0, nodes[1], true);
+  run.wait(2_s);
+  run.take_offline(0, 1_s);
+  run.wait(500_ms);
+  run.stop_publishing();
+  run.visit(0, nodes[2], true);
+  run.wait(15_ms + run.up_to(40_ms));
+  run.power_off(nodes[2], 12_s);
+  run.visit(0, nodes[0], true);
+  run.wait(13_s);
+}
+
 void isolate_subscribers_node(Combined& run) {
   run.isolate(run.node_of(0), 12_s);
   run.wait(13_s);
@@ -469,6 +485,7 @@ void buffer_many(Combined& run) {
 
 std::vector<Regression> maintenance_regressions() {
   return {
+      {"power_loss_during_move", {{"qos2"}, "losses", 3, 2}, lose_power_during_move},
       {"ids_after_removal", {{"qos2"}, "losses", 3}, outlast_removal},
       {"new_identifier_after_move", {{"resubscribe", "qos2"}, "none", 3}, keep_moving},
       {"long_buffer_at_failover", {{"few_ids"}, "losses", 3, 1}, buffer_many<true>},

@@ -357,6 +357,8 @@ void IncomingMoves::continue_without(const std::string& node, const std::set<std
     const bool resumes = claim.wanted() && !claim.clean_start;
     if (resumes && context_.ports.promote_replica(node, client_id)) {
       claim.awaits_replica = true;
+      // The wait for the failover begins only now. A prolonged claim would accept a former owner's state.
+      if (std::exchange(claim.prolonged, false)) claim.deadline = now.mono + MoveTimeouts::answer_wait;
     } else if (resumes && !claim.pending()) {
       // The node may have handed the session over before the request reached it.
       claim.without.emplace(node, context_.directory.row_at(node, client_id).value_or(unknown_row));
