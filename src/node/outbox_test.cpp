@@ -147,6 +147,12 @@ TEST_F(OneOutbox, AHintThatTurnsOutToBeForResidentsGetsANewNumber) {
   EXPECT_TRUE(stored().late.empty());
 }
 
+TEST_F(OneOutbox, ACopyWithAnotherTopicHasItsOwnRow) {
+  const mqtt::MessageParts parts{.topic = "u", .qos = mqtt::QoS::at_least_once, .id = 71};
+  tell(HintsInherited{{{0, "b@h", numbered(71)}, {0, "b@h", mqtt::Message::make(parts)}}});
+  EXPECT_EQ(stored().late.size(), 2U);
+}
+
 TEST_F(OneOutbox, FurtherWavesAreReplayedToThePromotingNodeOnly) {
   tell(HintsInherited{{{0, "d@h", numbered(71)}}});
   SessionPlacement wave{.complete = false,

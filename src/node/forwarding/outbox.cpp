@@ -3,13 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/hash.hpp"
+
 namespace meshmq::node {
 
 namespace {
 
-/// A message without an ID is equal only to itself.
+/// A copy with another topic may keep its ID. A message without an ID is equal only to itself.
 std::uint64_t outbox_key(const mqtt::Message& message) {
-  return message.id() != 0 ? message.id() : std::hash<const mqtt::Message*>()(&message);
+  if (message.id() == 0) return std::hash<const mqtt::Message*>()(&message);
+  return hash_mix(hash_bytes(message.topic()), message.id());
 }
 
 }  // namespace
