@@ -307,9 +307,6 @@ Excuse Excuses::for_duplicate(const Delivery& delivery) const {
     return "a shared subscription loses a node or link";
   if (entry.publication.delay_s != 0 && fell_due_in_failure(delivery))
     return "a delayed message falls due in a failure";
-  if (entry.publication.delay_s != 0 && plan_.config.rules.pass_hooks && plan_.republishing &&
-      plan_.faults != FaultKind::none)
-    return "a delayed message is refused after it was routed";
   const auto of_publisher = [&](const Outage& outage) { return entry.sent_to.contains(outage.node); };
   if (entry.retransmitted && plan_.republishing && plan_.delaying &&
       history_.any(Outage::disk_full, accepted, of_publisher))

@@ -52,18 +52,17 @@ void Trails::written(const std::string& node, const node::StoreBatch& batch, Mic
   for (const node::StoreChange& row : batch) {
     if (row.area != node::StoreArea::journal) continue;
     const auto kind = static_cast<broker::RowKind>(row.key[0]);
-    if (kind != broker::RowKind::hint && kind != broker::RowKind::handoff) continue;
+    if (kind != broker::RowKind::hint) continue;
     if (const auto old = rows_.extract({node, row.key}))
       trails_[old.mapped().message].bufferings[old.mapped().index].span.end = now;
     if (!row.value) continue;
     ByteReader r(std::string_view(*row.value).substr(sizeof(broker::journal_row_version)));
-    const std::string target(r.bytes16());
-    if (kind == broker::RowKind::hint) (void)r.u8();
-    const std::optional<MessageId> message = number_in(*mqtt::Message::decode(r.rest()).value());
+    const broker::JournalHint hint = broker::read_hint(kind, r, 0).value();
+    const std::optional<MessageId> message = number_in(*hint.message);
     if (!message) continue;
     std::vector<Trail::Buffering>& bufferings = trails_[*message].bufferings;
     rows_[{node, row.key}] = {*message, bufferings.size()};
-    bufferings.push_back({node, target, {now}});
+    bufferings.push_back({node, hint.node, {now}});
   }
 }
 
