@@ -18,7 +18,7 @@ using broker::AclAction;
 /// `read` returns what is wrong with a line, or nothing.
 template <class Read>
 Result<void> read_lines(const std::string& text, const Read& read) {
-  std::istringstream lines(plain_text(text));
+  std::istringstream lines(meshmq::plain_text(text));
   std::size_t number = 0;
   for (std::string line; std::getline(lines, line);) {
     ++number;
