@@ -48,6 +48,7 @@ meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all)
 # These scenarios depend on a race that only some seeds meet.
 meshmq_sim_test(stop_beside_paused_node SEEDS 200 OPTIONS --regression stop_beside_paused_node)
 meshmq_sim_test(last_disk_lost SEEDS 60 OPTIONS --regression last_disk_lost)
+meshmq_sim_test(power_loss_during_move SEEDS 60 OPTIONS --regression power_loss_during_move)
 meshmq_sim_test(express_waves SEEDS 100 OPTIONS --regression express_waves)
 meshmq_sim_test(partition_during_move SEEDS 200 OPTIONS --regression partition_during_move)
 meshmq_sim_test(stop_beside_silent_partition SEEDS 200 OPTIONS --regression stop_beside_silent_partition)

@@ -194,6 +194,9 @@ void IncomingMoves::handle(const std::string& node, const wire::Answer& f, Now n
     // The session may have been promoted elsewhere since the request.
     claim.without.emplace(node, asked.row);
     if (claim.received.empty()) ask_holders(client_id, claim);
+    // The new owner may have failed before its row arrived here, and the former one has not noticed yet.
+    if (f.outcome == Outcome::moved && !claim.pending() && !context_.ports.running(f.node))
+      claim.awaits_replica = context_.ports.promote_replica(f.node, client_id);
   }
   advance(it, now);
 }
