@@ -269,7 +269,8 @@ void ApiServer::run(const http::Request& request, Call call) {
   const bool is_open =
       call.only_publishes ? call.endpoint->open_to_publishers : call.endpoint->open_to_viewers();
   if (!call.all_rights && !is_open) return call.forbid();
-  if (!call.all_rights) {
+  // Redaction would hide the configured URLs that a browser needs to log in.
+  if (!call.all_rights && !call.endpoint->is_sso) {
     call.respond = [&context = context_, respond = std::move(call.respond)](http::Response response) {
       const auto held = std::make_shared<http::Response>(std::move(response));
       admin::process_rows(context, held->body.size() / Budget::bytes_per_unit,
