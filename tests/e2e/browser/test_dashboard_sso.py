@@ -39,7 +39,7 @@ class DashboardSso(OidcTest, BrowserTest):
         self.assertRegex(written, r'"who":"oidc:ann".*POST /api/v5/banned')
         self.assertRegex(written, r'"who":"oidc:nora".*refused: no role')
         secrets = ["hush", *json.loads(seen.read_text())]
-        self.assertGreater(len(secrets), 30)
+        self.assertEqual(len(set(secrets)), 1 + 5 + 6 * 4, "five tokens, and four values for each redeemed code")
         self.assertEqual([secret for secret in secrets if secret in written], [])
 
 
