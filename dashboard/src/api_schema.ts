@@ -191,6 +191,10 @@ export interface components {
             uptime: string;
             datetime: string;
         };
+        Checkup: {
+            checked: string[];
+            findings: components["schemas"]["Finding"][];
+        };
         Client: {
             node: string;
             clientid: string;
@@ -286,6 +290,10 @@ export interface components {
             username?: string;
             password?: string;
         };
+        ConnectionHistory: {
+            connections: components["schemas"]["EndedConnection"][];
+            unanswered: string[];
+        };
         DataImport: {
             imported: {
                 [key: string]: number;
@@ -317,6 +325,65 @@ export interface components {
             acted_at: number;
             action: string;
             found: components["schemas"]["FoundNode"][];
+        };
+        Dynsec: {
+            enabled: boolean;
+            clients: number;
+            groups: number;
+            roles: number;
+            anonymous_group: string;
+            defaults: components["schemas"]["DynsecDefaults"];
+            commands: number;
+            failed: number;
+            over_limit: number;
+        };
+        DynsecAcl: {
+            acltype: string;
+            topic: string;
+            priority: number;
+            allow: boolean;
+        };
+        DynsecClient: {
+            username: string;
+            clientid?: string;
+            textname?: string;
+            textdescription?: string;
+            disabled?: boolean;
+            roles: components["schemas"]["DynsecLink"][];
+            groups: components["schemas"]["DynsecLink"][];
+        };
+        DynsecDefaults: {
+            publishClientSend: boolean;
+            publishClientReceive: boolean;
+            subscribe: boolean;
+            unsubscribe: boolean;
+        };
+        DynsecGroup: {
+            groupname: string;
+            textname?: string;
+            textdescription?: string;
+            roles: components["schemas"]["DynsecLink"][];
+            members: number;
+        };
+        DynsecLink: {
+            rolename?: string;
+            groupname?: string;
+            priority?: number;
+        };
+        DynsecRole: {
+            rolename: string;
+            textname?: string;
+            textdescription?: string;
+            allowwildcardsubs?: boolean;
+            acls: components["schemas"]["DynsecAcl"][];
+        };
+        EndedConnection: {
+            node: string;
+            peername: string;
+            connected_at: number;
+            disconnected_at: number;
+            reason: string;
+            detail: string;
         };
         Endpoint: {
             name: string;
@@ -357,6 +424,13 @@ export interface components {
         FileName: {
             filename: string;
             env?: unknown;
+        };
+        Finding: {
+            id: string;
+            severity: string;
+            nodes: string[];
+            message: string;
+            remedy: string;
         };
         FoundNode: {
             node: string;

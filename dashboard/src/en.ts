@@ -1,7 +1,7 @@
 import { enDiagnosis } from "./en_diagnosis";
 import { enDrops } from "./en_drops";
-import { enParams } from "./en_params";
 import { enDynsec } from "./en_dynsec";
+import { enParams } from "./en_params";
 import { enPolicy } from "./en_policy";
 import { enQueues } from "./en_queues";
 import { enTap } from "./en_tap";

@@ -2,8 +2,8 @@ import type { en } from "./en";
 
 import { zhDiagnosis } from "./zh_diagnosis";
 import { zhDrops } from "./zh_drops";
-import { zhParams } from "./zh_params";
 import { zhDynsec } from "./zh_dynsec";
+import { zhParams } from "./zh_params";
 import { zhPolicy } from "./zh_policy";
 import { zhQueues } from "./zh_queues";
 import { zhTap } from "./zh_tap";

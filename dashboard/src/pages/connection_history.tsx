@@ -42,7 +42,8 @@ export function RecentConnections({ id }: { id: string }) {
             kind: "wrap",
             cell: (row) => (
               <>
-                <Tag tone={row.reason === "normal" ? "plain" : "warn"}>{row.reason}</Tag> {serverText(row.detail)}
+                <Tag tone={row.reason === "normal" ? "plain" : "warn"}>{row.reason}</Tag>{" "}
+                {serverText(row.detail)}
               </>
             ),
           },
