@@ -11,6 +11,7 @@
 
 #include "access/client_attributes.hpp"
 #include "config/schema/schema.hpp"
+#include "node/access/inline_acl.hpp"
 #include "rule/catalog/emqx5.hpp"
 #include "url/url.hpp"
 
@@ -31,7 +32,7 @@ bool can_get_empty_attributes(const config::Loaded& loaded) {
 
 bool acl_mentions_attributes(const std::string& path_or_rules) {
   if (std::error_code error; !std::filesystem::is_regular_file(path_or_rules, error))
-    return mentions_attributes(path_or_rules);
+    return mentions_attributes(node::from_inline_acl(path_or_rules).value_or(path_or_rules));
   std::ifstream file(path_or_rules);
   for (std::string line; std::getline(file >> std::ws, line);) {
     if (!line.starts_with('%') && !line.starts_with('#') && mentions_attributes(line)) return true;

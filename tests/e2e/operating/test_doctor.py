@@ -97,7 +97,7 @@ class Doctor(SceneTest):
         self.assertIn(third.name, self.found(first, "node_down", "session_copies_missing"))
         third.start()
         self.cleared(first, "node_down", "session_copies_missing")
-        third.ctl("cluster", "evacuate")
+        third.ctl("cluster", "evacuate", "start")
         self.cure(third, "not_ready", "cluster", "evacuate", "stop")
 
     def test_limits_and_certificates(self):
