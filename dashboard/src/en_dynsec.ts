@@ -1,6 +1,7 @@
 export const enDynsec = {
   "dynsec.title": "Dynamic security",
-  "dynsec.help": "Manage these entries with mosquitto_ctrl dynsec, or over $CONTROL. They apply after the stored ACL rules.",
+  "dynsec.help":
+    "Manage these entries with mosquitto_ctrl dynsec, or over $CONTROL. They apply after the stored ACL rules.",
   "dynsec.off": "auth.dynsec.enable is false on this node, so these entries do not apply here.",
   "dynsec.clients": "Clients",
   "dynsec.groups": "Groups",

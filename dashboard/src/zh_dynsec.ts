@@ -1,6 +1,7 @@
 export const zhDynsec = {
   "dynsec.title": "动态安全",
-  "dynsec.help": "请使用 mosquitto_ctrl dynsec 或通过 $CONTROL 管理这些条目。它们在已存储的 ACL 规则之后生效。",
+  "dynsec.help":
+    "请使用 mosquitto_ctrl dynsec 或通过 $CONTROL 管理这些条目。它们在已存储的 ACL 规则之后生效。",
   "dynsec.off": "本节点的 auth.dynsec.enable 为 false，这些条目在此不生效。",
   "dynsec.clients": "客户端",
   "dynsec.groups": "组",

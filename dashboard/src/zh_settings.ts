@@ -613,13 +613,19 @@ export const zhSettings: Record<string, string> = {
     "该请求发送的带占位符的 JSON 对象，取代其 `params`",
   "How the HTTP backend allows. status: by status 200; result: only by status 204, or 200 with the result `allow`; go_auth_*: with the requests and responses of mosquitto-go-auth, which replace `params`":
     "HTTP 后端表示允许的方式。status：状态码 200；result：仅限状态码 204，或状态码 200 且 result 为 `allow`；go_auth_*：使用 mosquitto-go-auth 的请求和响应，取代 `params`",
-  "How query results are read. positional: as in EMQ X 4; named: by column name, and the first matching ACL rule decides; go_auth: queries, results and hashes as in mosquitto-go-auth": "查询结果的读取方式。positional：同 EMQ X 4；named：按列名读取，且由第一条匹配的 ACL 规则决定；go_auth：查询、结果和哈希同 mosquitto-go-auth",
-  "Password file of mosquitto-go-auth, with lines of name:hash": "mosquitto-go-auth 的密码文件，每行为 name:hash",
+  "How query results are read. positional: as in EMQ X 4; named: by column name, and the first matching ACL rule decides; go_auth: queries, results and hashes as in mosquitto-go-auth":
+    "查询结果的读取方式。positional：同 EMQ X 4；named：按列名读取，且由第一条匹配的 ACL 规则决定；go_auth：查询、结果和哈希同 mosquitto-go-auth",
+  "Password file of mosquitto-go-auth, with lines of name:hash":
+    "mosquitto-go-auth 的密码文件，每行为 name:hash",
   "ACL file of mosquitto-go-auth": "mosquitto-go-auth 的 ACL 文件",
-  "Format of the hashes in auth.files.password_file: pbkdf2, `pbkdf2,utf-8`, bcrypt or argon2id": "auth.files.password_file 中哈希的格式：pbkdf2、`pbkdf2,utf-8`、bcrypt 或 argon2id",
-  "Use the clients, groups and roles of mosquitto's dynamic security, and accept its commands on $CONTROL": "使用 mosquitto 动态安全的客户端、组和角色，并在 $CONTROL 上接受其命令",
-  "mosquitto's dynamic-security.json, which is loaded once into a cluster without such data; it is never written": "mosquitto 的 dynamic-security.json，仅在集群尚无此类数据时加载一次；不会被写入",
-  "PBKDF2 iterations for the passwords that commands of dynamic security set": "动态安全命令所设置密码的 PBKDF2 迭代次数",
+  "Format of the hashes in auth.files.password_file: pbkdf2, `pbkdf2,utf-8`, bcrypt or argon2id":
+    "auth.files.password_file 中哈希的格式：pbkdf2、`pbkdf2,utf-8`、bcrypt 或 argon2id",
+  "Use the clients, groups and roles of mosquitto's dynamic security, and accept its commands on $CONTROL":
+    "使用 mosquitto 动态安全的客户端、组和角色，并在 $CONTROL 上接受其命令",
+  "mosquitto's dynamic-security.json, which is loaded once into a cluster without such data; it is never written":
+    "mosquitto 的 dynamic-security.json，仅在集群尚无此类数据时加载一次；不会被写入",
+  "PBKDF2 iterations for the passwords that commands of dynamic security set":
+    "动态安全命令所设置密码的 PBKDF2 迭代次数",
   "How query results are read. positional: as in EMQ X 4; named: by column name, and the first matching ACL rule decides":
     "查询结果的读取方式。positional：同 EMQ X 4；named：按列名读取，且由第一条匹配的 ACL 规则决定",
   "How long a successful authentication result from a backend is cached; 0: no caching":

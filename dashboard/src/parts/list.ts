@@ -24,7 +24,10 @@ export function useList<Row>(key: string, target: string, initial: Record<string
   const query: Query = { ...settled, _page: page, _limit: limit };
   const found = useQuery({
     queryKey: [key, target, query],
-    queryFn: () => target.startsWith("meshmq/") ? callV5<Answer<Row[]>>("GET", target, { query: { ...settled, page, limit } }) : get<Row[]>(target, query),
+    queryFn: () =>
+      target.startsWith("meshmq/")
+        ? callV5<Answer<Row[]>>("GET", target, { query: { ...settled, page, limit } })
+        : get<Row[]>(target, query),
     placeholderData: keepPreviousData,
   });
   return {

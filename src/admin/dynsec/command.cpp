@@ -23,13 +23,8 @@ bool is_printable(std::string_view text) {
 Json described(const Directory& directory, Kind kind, std::string_view name, const Entity& entity) {
   Members members = entity_members(kind, name, entity);
   if (kind != Kind::group) return Json::object(members);
-  Links clients;
-  for (const std::string& user : directory.holders(kind, name, Kind::client))
-    clients.push_back({user, find_link(directory.find(Kind::client, user)->groups, name)->priority});
-  sort_links(clients);
-  members.emplace_back("clients", Json::array(clients, [](const Link& link) {
-                         return Json::object({{"username", link.name}});
-                       }));
+  const auto row = [](const std::string& user) { return Json::object({{"username", user}}); };
+  members.emplace_back("clients", Json::array(directory.holders(kind, name, Kind::client), row));
   return Json::object(members);
 }
 

@@ -99,7 +99,7 @@ class Commands(DynsecTest):
         node = self.start(
             {
                 "module.rewrite.pub.rule.1": f"old ^old$ {CONTROL}",
-                "rule.copy.sql": 'SELECT * FROM "$CONTROL/#"',
+                "rule.copy.sql": f'SELECT * FROM "{CONTROL}"',
                 "rule.copy.action.1": "republish",
                 "rule.copy.action.1.target_topic": "copy",
                 "rule.forge.sql": 'SELECT * FROM "forge"',

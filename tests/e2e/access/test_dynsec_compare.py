@@ -126,6 +126,8 @@ class Differential(SceneTest):
         outcomes = collections.Counter()
         for step in range(int(os.environ.get("MESHMQ_STEPS", 150))):
             batch = [rng.next() for _ in range(rng.randint(1, 6))]
+            # mosquitto's earlier responses to the same message would refer to the freed name.
+            batch.sort(key=lambda one: one.get("command") != "deleteClient")
             for sent, here, there in zip(batch, rng.choice(ours).ask(*batch), theirs.ask(*batch), strict=True):
                 self.assertEqual(here, there, f"seed {seed}, step {step}: {sent}")
             user = rng.choice([*USERS, None])

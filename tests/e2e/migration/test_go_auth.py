@@ -19,7 +19,7 @@ def translated(scene, host, options):
     conf = scene.directory / "mosquitto.conf"
     lines = "".join(f"auth_opt_{key} {value}\n" for key, value in options.items())
     conf.write_text("listener 1883 0.0.0.0\nallow_anonymous true\nauth_plugin /mosquitto/go-auth.so\n" + lines)
-    node = Translated(scene, host, f"meshmq@{host.address}", "e2e-cookie", {}, {})
+    node = Translated(scene, host, f"meshmq@{host.address or '127.0.0.1'}", "e2e-cookie", {}, {})
     scene.nodes.append(node)
     (node.directory / "m.conf").write_text(host.run([BIN / "meshmq", "check-config", "--from-mosquitto", conf]).stdout)
     return node.start()
@@ -131,7 +131,11 @@ class Sql:
 
 class Postgres(Sql, WithServer):
     kind, backend, prefix, parameters = servers.Postgres, "postgres", "pg", ("$1", "$2")
-    options = {"sslmode": "require"}
+
+    @property
+    def options(self):
+        cert, key = self.authority.issue("node")
+        return {"sslmode": "verify-ca", "sslrootcert": self.authority.cert, "sslcert": cert, "sslkey": key}
 
     def sql(self, text):
         self.server.psql("mqtt", "-c", text)

@@ -63,10 +63,10 @@ class Admin:
     def ask(self, *commands):
         """Skips the responses to other administrators."""
         tag = str(next(TAGS))
-        responses = self.raw(json.dumps({"commands": [command("tag", correlationData=tag), *commands]}))
-        while responses[0].get("correlationData") != tag:
+        responses = self.raw(json.dumps({"commands": [*commands, command("tag", correlationData=tag)]}))
+        while not responses or responses[-1].get("correlationData") != tag:
             responses = json.loads(self.client.receive().payload)["responses"]
-        return responses[1:]
+        return responses[:-1]
 
     def do(self, name, **members):
         (response,) = self.ask(command(name, **members))
