@@ -167,7 +167,7 @@ bool SessionReplication::is_undisputed() const {
   return stage_ == Stage::serving && told_ && told_->complete && !promotion_.busy();
 }
 
-/// A client asks for the failover of its session, but nobody would for a lane that the handover has left here.
+/// A client asks for the failover of its session, but nobody would for a lane that the handover has left.
 void SessionReplication::give_up_lanes() {
   const Config& config = context_.config;
   if (config.handover_wait == Duration(0) || context_.cluster.lasting().empty() ||
@@ -518,7 +518,7 @@ bool SessionReplication::awaits_rival(const StoredReplica& replica) const {
   });
 }
 
-/// Peers keep only the wills of a process that they saw fail. If the primary is running, it has lost its disk,
+/// Peers keep only the wills of a process that they saw fail. A primary that is running has lost its disk,
 /// and the process that wrote the replica decides.
 bool SessionReplication::owns_wills(const StoredReplica& replica) const {
   const cluster::Cluster& cluster = context_.cluster;

@@ -16,7 +16,7 @@
 
 namespace meshmq::node {
 
-/// Each session is offered to the members that keep running, twice to each, until one accepts it. Thread rule:
+/// Each session is offered to the members that keep running, twice to each, until one accepts. Thread rule:
 /// one owner.
 class SessionHandover {
  public:
