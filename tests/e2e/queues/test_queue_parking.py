@@ -36,8 +36,8 @@ class Parking(SceneTest):
         work_off([judging(self.node, lambda job: None if job.topic == "in/hangs" else 0, window=32)], jobs(40))
 
     def test_acknowledgements_behind_too_many_parked_messages_are_counted(self):
-        self.begin("dispatch_strategy=hash_topic", "redispatch_interval=1h")
-        self.node.ctl("queues", "create", "shares_the_row", "in/sound")
+        self.begin("dispatch_strategy=hash_topic", "redispatch_interval=1h", **{"node.workers": 1})
+        self.node.ctl("queues", "create", "shares_the_row", "in/sound")  # only within one worker
         worker = judging(self.node, lambda job: 0x80 if job.topic == "in/stuck" else 0)
         parked = 0
         for more, overflow in (65_536, 0), (1, 1):
