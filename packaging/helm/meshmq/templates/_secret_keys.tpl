@@ -36,6 +36,7 @@ dashboard\.listener\.https\.key_password
 management\.listener\.https\.key_password
 management\.default_application\.secret
 dashboard\.default_user\.password
+dashboard\.sso\.oidc\.secret
 cluster\.etcd\.password
 auth\.user(_[2-9])?\.[^.]+\.password
 auth\.client(_[2-9])?\.[^.]+\.password
