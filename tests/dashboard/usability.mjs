@@ -42,7 +42,7 @@ await run({
     await browser.go("/clients");
     await page.getByRole("link", { name: "pump 7" }).click();
     await page.getByText("0 / up to 32MB").waitFor();
-    await page.getByRole("table", { name: "Recent connections" }).getByText("sent DISCONNECT").waitFor();
+    await page.getByRole("group", { name: "Recent connections" }).getByText("sent DISCONNECT").waitFor();
     assert.equal(await page.locator("h1").innerText(), "pump  7 ");
     assert.equal(await page.title(), "pump 7 · Clients · MeshMQ dashboard");
     await browser.picture("client");

@@ -51,10 +51,10 @@ TEST(Options, MistakesEndTheProgram) {
   EXPECT_EQ(std::get<ExitStatus>(parse({})).code, 2);
   ::testing::internal::CaptureStderr();
   EXPECT_EQ(std::get<ExitStatus>(parse({"dance"})).code, 2);
-  EXPECT_EQ(
-      ::testing::internal::GetCapturedStderr(),
-      "Usage: meshmq {foreground|console|start|stop|restart|ping|pid|version|check-config|adopt|downgrade}\n"
-      "unknown command dance; see `meshmq help`\n");
+  EXPECT_EQ(::testing::internal::GetCapturedStderr(),
+            "Usage: meshmq {foreground|console|start|stop|restart|ping|pid|version|check-config|"
+            "init|adopt|downgrade}\n"
+            "unknown command dance; see `meshmq help`\n");
   EXPECT_EQ(std::get<ExitStatus>(parse({"foreground", "--nonsense"})).code, 2);
   EXPECT_EQ(std::get<ExitStatus>(parse({"foreground", "--set"})).code, 2);
   EXPECT_EQ(std::get<ExitStatus>(parse({"--help"})).code, 0);

@@ -4,6 +4,7 @@ import json
 
 from harness import eventually, eventually_equal, main
 from pki import Authority
+from support.findings import findings_of
 from support.live_access import LiveTest, login_code, may_publish
 from support.web_service import NOT_AUTHORIZED, UNAVAILABLE
 
@@ -38,11 +39,13 @@ class ClusterPolicy(LiveTest):
         self.assertEqual(login_code(new), UNAVAILABLE)
         self.assertRegex(str(new.ctl("status", "ready", code=1)), "auth.jwt.pubkey.*conf set --cluster")
         self.assertIn("access_policy", new.ctl("alarms", "list", "activated").out)
+        self.assertEqual(findings_of(old)["access_policy"]["nodes"], [new.name])
         self.assertIn("= 7", new.ctl("conf", "show", "alarm.size_limit").out)
         early.wait_closed()
         hidden.rename(key)
         eventually_equal(lambda: login_code(new), 0, "the node opens")
         new.ctl("status", "ready")
+        self.assertNotIn("access_policy", findings_of(old))
 
     def test_an_acl_file_that_is_too_large_to_copy_closes_a_member_without_it(self):
         old, new = self.scene.node().start(), self.scene.node().start()

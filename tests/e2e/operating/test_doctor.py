@@ -2,6 +2,7 @@
 
 import json
 import resource
+import shutil
 import signal
 import subprocess
 
@@ -105,18 +106,19 @@ class Doctor(SceneTest):
         cert, key = authority.issue("node", dates=("-days", 2))
         tls = "listener.ssl.external"
         settings = {tls: "127.0.0.1:0", f"{tls}.certfile": cert, f"{tls}.keyfile": key}
+        settings |= {"os_mon.mem_check_interval": "1s", "os_mon.fd_high_watermark": "10%", "node.workers": 1}
         node = self.scene.node(settings=settings).start()
         self.assertIn(str(cert), self.found(node, "certificate_expiry"))
         authority.issue("node", dates=("-days", 20))
         node.process.send_signal(signal.SIGHUP)
         limits = resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE)
-        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (1024, limits[1]))
-        self.found(node, "descriptor_limit")
+        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (128, limits[1]))
+        self.found(node, "descriptor_limit", "too_many_descriptors")
         resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, limits)
         self.cure(node, "unlimited_retained", "conf", "set", "retainer.max_retained_messages=1000")
         node.ctl("conf", "set", "zone.external.session_store=memory", "node.rack=a")
         self.cure(node, "not_durable", "conf", "unset", "zone.external.session_store")
-        self.cleared(node, "descriptor_limit", "certificate_expiry")
+        self.cleared(node, "descriptor_limit", "too_many_descriptors", "certificate_expiry")
         self.assertIn("node.rack", self.found(node, "restart_pending"))
         node.stop()
         self.cleared(node.start(), "restart_pending")
@@ -138,6 +140,13 @@ class Doctor(SceneTest):
             node.stop()
         finally:
             subprocess.run(["umount", "--lazy", data], check=True)
+
+    def test_a_lost_store(self):
+        node = self.scene.node().start()
+        node.stop()
+        shutil.rmtree(node.directory / "data/store")
+        self.assertIn("All clients are refused: ", node.start().ctl("status").out)
+        self.cure(node, "store_damaged", "alarms", "deactivate", "store_damaged")
 
     def test_clients(self):
         node = self.scene.node().start()

@@ -47,6 +47,8 @@ class Init(SceneTest):
         for step in steps:
             for address in step.options["on"].split():
                 machines[address].follow(step)
+                if step is steps[2] and machines[address] is first:
+                    self.assertIn("is not ready", first.run("meshmq_ctl status ready || true"))
             # Unlike real hosts, each machine has its own prefix.
             for address, machine in machines.items() if step is steps[0] else ():
                 first.run(f"sed -i 's,{first.prefix},{machine.prefix},' cluster/{address}/*.conf")
@@ -83,10 +85,12 @@ class Init(SceneTest):
         expect(machine, publish, "...PUBACK...")
         machine.run("openssl verify -x509_strict -CAfile out/ca.pem out/*/certs/*.pem")
 
-    def test_host_names_and_ipv6(self):
+    def test_host_names_and_ipv6_after_a_default_node(self):
         for host in ("localhost", "::1"):
             machine = Machine(self.scene, f"10.0.0.{len(host)}").with_programs()
-            machine.run(f"meshmq init --hosts {host} --out 'my files' | grep 'meshmq start' | bash")
+            machine.run(f"meshmq init --hosts {host} --out 'my files' > next")
+            machine.run(f"for verb in start stop; do meshmq $verb --data-dir 'my files/{host}/data'; done")
+            machine.run("meshmq adopt --config my*/*/meshmq.conf; grep 'meshmq start' next | bash")
             expect(machine, "meshmq_ctl --config my*/*/meshmq.conf doctor", "Checked 1 node: no problems found.")
 
     def test_files_are_private_and_never_lost(self):
