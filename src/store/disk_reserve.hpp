@@ -14,7 +14,7 @@ class DiskReserve {
 
   explicit DiskReserve(std::string path) : path_(std::move(path)) {}
 
-  /// Reserves at most half of the free space; again only if one and a half times its largest size is free. Returns
+  /// Reserves at most half of the free space; again only if 1.5 times its largest size is free. Returns
   /// false if the disk is too full. A file system that cannot preallocate needs no reserve.
   bool take();
   /// Frees the reserve. Returns false if it was already freed.

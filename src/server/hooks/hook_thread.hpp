@@ -29,7 +29,7 @@ class HookThread {
     GrpcTarget target;
     bool changed = true;  ///< false: the server of this name stays as it is
   };
-  /// How long a change on a running node waits for a server whose failures are ignored. Logins wait meanwhile,
+  /// How long a live change waits for a server whose failures are ignored. Logins wait meanwhile,
   /// and would be refused after 10 seconds.
   static constexpr Duration optional_server_wait = std::chrono::seconds(5);
 

@@ -62,7 +62,8 @@ class ChangedBackends(LiveTest):
         node = self.scene.node(settings={"zone.external.mountpoint": "site/"}).start()
         reader = node.client("reader")
         reader.subscribe("+", qos=1)
-        denied, allowed = (node.client(name, 5, will=Message(name, name, 1, False, False)) for name in ("denied", "allowed"))
+        wills = [Message(name, name, 1, False, False) for name in ("denied", "allowed")]
+        denied, allowed = (node.client(will.topic, 5, will=will) for will in wills)
         node.ctl("conf", "acl", "set", '{deny, all, publish, ["denied"]}.\n{allow, all}.')
         self.assertIn("1 clients", node.ctl("auth", "revoke").out)
         self.assertEqual(denied.wait_closed(), NOT_AUTHORIZED)
@@ -88,15 +89,16 @@ class EditedObjects(LiveTest):
     def test_the_queries_of_every_created_authenticator_can_be_edited(self):
         server = {"server": "127.0.0.1:1", "password": "hush"}
         sql = server | {"database": "d", "username": "u", "query": "SELECT password_hash FROM a WHERE u = ${username}"}
+        by_name = {"u": "${username}"}
         kinds = {
             "postgresql": sql,
             "mysql": sql | {"password_hash_algorithm": {"name": "bcrypt"}},
             "redis": server | {"redis_type": "single", "cmd": "HMGET u:${username} password_hash salt"},
-            "mongodb": server | {"mongo_type": "single", "database": "d", "collection": "c", "filter": {"u": "${username}"}},
-            "http": {"method": "get", "url": self.url + "/${clientid}?a=%20", "body": {"u": "${username}"}},
+            "mongodb": server | {"mongo_type": "single", "database": "d", "collection": "c", "filter": by_name},
+            "http": {"method": "get", "url": self.url + "/${clientid}?a=%20", "body": by_name},
         }
         bodies = [body | {"mechanism": "password_based", "backend": kind} for kind, body in kinds.items()]
-        bodies.append({"mechanism": "jwt", "algorithm": "hmac-based", "secret": "s", "verify_claims": {"u": "${username}"}})
+        bodies.append({"mechanism": "jwt", "algorithm": "hmac-based", "secret": "s", "verify_claims": by_name})
         for body in bodies:
             with self.subTest(body.get("backend")):
                 shown = self.call("v5_add_authenticator", body=body)
