@@ -97,6 +97,11 @@ int ask(const CtlRequest& request) {
   const auto answer = call_node(request, request.words);
   if (!answer) return unreachable;
   show(answer->text, request.json);
+  const bool is_archive = !request.words.empty() && request.words.front() == "support-bundle";
+  if (is_archive && (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)) {
+    std::perror("Error: cannot write the bundle");
+    return 1;
+  }
   if (answer->status == 0 && !request.json && ::isatty(STDOUT_FILENO) == 1) hint_at_other_nodes(request);
   return answer->status;
 }

@@ -8,11 +8,30 @@
 #include "broker/acl/client_acl.hpp"
 #include "config/anonymous.hpp"
 #include "config/secret_findings.hpp"
+#include "front/access_rules.hpp"
 #include "node/sessions/store/free_space.hpp"
 
 namespace meshmq::server {
 
 namespace {
+
+/// [RFC 5737] 203.0.113.1, which no real host has.
+constexpr std::string_view unlisted_address("\xCB\x00\x71\x01", 4);
+
+bool admits_any_host(const config::Listener& listener) {
+  front::AccessRules rules;
+  for (const config::AccessLine& line : listener.access) {
+    if (const auto rule = front::AccessRule::parse(line.rule)) rules.add(*rule);
+  }
+  return rules.allow(unlisted_address);
+}
+
+bool takes_unverified_names(const config::Listener& listener) {
+  const tls::Options& options = listener.tls;
+  return listener.has_tls() && !options.verify_peer &&
+         (options.peer_cert_as_username != tls::PeerCertAs::nothing ||
+          options.peer_cert_as_clientid != tls::PeerCertAs::nothing);
+}
 
 class Checklist {
  public:
@@ -43,8 +62,8 @@ class Checklist {
     if (!zone.enable_acl) return true;
     if (facts_.has_acl_backends) return false;
     constexpr std::string_view name = "meshmq-doctor";
-    const auto acl = broker::ClientAcl::make(facts_.acl, {name, name, {}, {}, zone.configured_zone()},
-                                             zone.acl_nomatch_allow);
+    const auto acl = broker::ClientAcl::make(
+        facts_.acl, {name, name, unlisted_address, {}, zone.configured_zone()}, zone.acl_nomatch_allow);
     return acl->may_publish("meshmq-unlisted/topic") || acl->may_subscribe("meshmq-unlisted/topic");
   }
 
@@ -52,15 +71,19 @@ class Checklist {
     Names open;
     Names plain;
     Names proxied;
-    const auto denies = [](const config::AccessLine& line) { return line.rule.starts_with("deny"); };
+    Names unverified;
     for (const config::Listener& listener : config_.listeners) {
       if (listener.kind == "unix" || config::is_loopback(listener.host)) continue;
       const std::string key = fmt::format("listener.{}.{}", listener.kind, listener.name);
       if (allows_unlisted_topics(config_.node.broker.zone(listener.zone_index))) open.push_back(key);
       // A load balancer usually terminates TLS.
       if (!listener.has_tls() && !listener.proxy_protocol) plain.push_back(key);
-      if (listener.proxy_protocol && std::ranges::none_of(listener.access, denies)) proxied.push_back(key);
+      if (listener.proxy_protocol && admits_any_host(listener)) proxied.push_back(key);
+      if (takes_unverified_names(listener)) unverified.push_back(key);
     }
+    add_for(unverified, {"unverified_names", Severity::serious,
+                         "names are taken from certificates, but clients need none",
+                         "Set the listener's verify = verify_peer and fail_if_no_peer_cert = true."});
     add_for(open,
             {"open_acl", Severity::warning, "every client may use topics that no ACL rule names",
              "Allow what clients need, end the ACL with `{deny, all}.`, and keep zone.*.enable_acl on."});

@@ -12,10 +12,11 @@ namespace meshmq::server {
 
 namespace {
 
-/// Where the line begins to quote a message or another server; npos if it does not.
+/// Where the line begins to quote a message, another server or a broken file; npos if it does not.
 std::size_t find_foreign_text(std::string_view line) {
   static const std::vector<std::string> backends = config::backend_names();
-  static const RE2 lead(R"(((?:\brule '|\bsink '| cannot be written|\bhook server .* failed).*?: ))",
+  static const RE2 lead(R"(((?:\brule '|\bsink '| cannot be written|\bhook server .* failed).*?: )"
+                        R"(|: expected `key = value`, not |:\d+: unknown key ))",
                         RE2::Latin1);
   const std::size_t of_backend = broker::find_backend_detail(line, backends);
   re2::StringPiece match;

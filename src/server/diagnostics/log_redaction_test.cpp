@@ -14,7 +14,8 @@ TEST(LogRedaction, RemovesWhatMayQuoteAPayloadOrACredential) {
         "Alarm resource/x/down is activated, sink s cannot be written: hush",
         "hook server h: message.publish failed: hush", "client 'c' is refused: pgsql failed: hush",
         "cannot reach mongodb://u:hush@db", "http://u:hush@x@h/a@hush?hush", "http://u:hush/hush@h",
-        "with username 'eyJhbGciOiJIUzI1NiJ9.hush.hush'", "with username 'hush-cookie'"}) {
+        "with username 'eyJhbGciOiJIUzI1NiJ9.hush.hush'", "with username 'hush-cookie'",
+        "m.conf:7: expected `key = value`, not 'password: hush'", "m.conf:8: unknown key hush"}) {
     const std::string redacted = redact_log({"hush-cookie"}, std::string(line) + "\nnext: line\n");
     EXPECT_EQ(redacted.find("hush"), std::string::npos) << redacted;
     EXPECT_TRUE(redacted.ends_with("\nnext: line\n")) << redacted;

@@ -126,6 +126,10 @@ admin::Diagnostics::Redact NodeDiagnostics::redactor() const {
 }
 
 bool NodeDiagnostics::is_confidential(const admin::ConfigEntry& entry) const {
+  // Services take keys in the body of a request, and signatures in the user name.
+  if (entry.key.ends_with(".body") || entry.key.ends_with("_tmpl") ||
+      (entry.key.ends_with(".username") && entry.value.find('?') != std::string::npos))
+    return true;
   return rest::is_hidden_from_viewers(entry, entry.value) ||
          config::loggable(entry.key, entry.value, "") != entry.value;
 }

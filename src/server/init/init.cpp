@@ -126,6 +126,13 @@ Result<std::string> init_existing_cluster(const InitOptions& options) {
   const auto certificate = directory.read("ca.pem");
   const auto key = directory.read("ca.key");
   if (!certificate || !key) return certificate ? key : certificate;
+  for (const std::string& host : directory.hosts()) {
+    const auto trusted = directory.read(host + "/certs/ca.pem");
+    if (trusted && trusted->find(*certificate) == std::string::npos)
+      return fail(
+          Errc::invalid_argument,
+          host + "/certs/ca.pem does not contain ca.pem, so that node would refuse the new certificates");
+  }
   ClusterFiles files(options, *plan, {*certificate, *key});
   return options.renew ? files.renew() : files.extend();
 }

@@ -58,15 +58,24 @@ class Doctor(SceneTest):
         self.assertIn("anonymous clients", json.loads(node.ctl("status", "--json").out)["warning"])
         self.cure(node, "anonymous_access", "conf", "set", "allow_anonymous=false")
         self.cure(node, "revoked_access", "auth", "revoke")
+        node.ctl("conf", "acl", "set", '{allow, {ipaddr, "0.0.0.0/0"}, pubsub, ["#"]}.\n{deny, all}.')
         self.cure(node, "open_acl", "conf", "acl", "set", "{deny, all}.")
         node.ctl("acl", "add", "_all", "#", "sub", "allow")
         self.found(node, "open_acl")
         key = "listener.tcp.external"
-        node.ctl("conf", "set", f"{key}.proxy_protocol=on")
+        node.ctl("conf", "set", f"{key}.proxy_protocol=on", f"{key}.access.1=allow all", f"{key}.access.2=deny all")
         rules = f"{key}.access.1=allow 127.0.0.1", f"{key}.access.2=deny all"
         self.cure(node, "open_proxy_protocol", "conf", "set", *rules)
         node.ctl("conf", "apply", "listener.tcp.old=0.0.0.0:1884")
         self.assertIn("(listener.tcp.old)", self.cure(node, "plaintext_clients", "conf", "disable", "listener.tcp.old"))
+
+    def test_names_from_certificates_that_are_not_requested(self):
+        node, key = self.scene.node().start(), "listener.ssl.devices"
+        certificate, private = Authority(self.scene.directory / "ca").issue("node")
+        files = f"{key}.certfile={certificate}", f"{key}.keyfile={private}", f"{key}.cacertfile={certificate}"
+        node.ctl("conf", "apply", f"{key}=0.0.0.0:8883", f"{key}.peer_cert_as_username=cn", *files)
+        remedy = f"{key}.verify=verify_peer", f"{key}.fail_if_no_peer_cert=true"
+        self.cure(node, "unverified_names", "conf", "apply", *remedy)
 
     def test_members(self):
         first, second, third = nodes = [self.scene.node() for _ in range(3)]

@@ -113,6 +113,8 @@ class Init(SceneTest):
         self.assertEqual([path for path in (out, *out.rglob("*")) if path.stat().st_mode & 0o077], [])
         (out / "ca.key").write_text(before["a.test/certs/node.key"])
         self.assertIn("do not belong together", self.init("--renew", code=1))
+        (out / "ca.pem").write_text(before["a.test/certs/node.pem"])
+        self.assertIn("does not contain ca.pem", self.init("--renew", code=1))
 
     def test_mistakes_write_nothing(self):
         for hosts in ("", "10.0.0.256", "a:1883", "../a", "meshmq@a", "a,a", "a,127.0.0.1", "10.0.0.1,::2", "ca.pem"):

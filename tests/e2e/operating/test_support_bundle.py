@@ -10,6 +10,17 @@ from support.web_service import PORT, WebService
 
 
 class SupportBundle(SceneTest):
+    def test_credentials_inside_other_settings_are_masked(self):
+        bridge = {"address": "127.0.0.1:1", "start_type": "manual", "username": "u?signature=hush"}
+        settings = {f"bridge.mqtt.b.{key}": value for key, value in bridge.items()}
+        settings |= {"resource.a.type": "web_hook", "resource.a.url": "http://127.0.0.1:1"}
+        settings |= {"rule.r.sql": 'SELECT * FROM "t"', "rule.r.action.1": "data_to_webserver"}
+        settings |= {"rule.r.action.1.resource": "a", "rule.r.action.1.body": '{"routing_key":"hush"}'}
+        node = self.scene.node(settings=settings).start()
+        saved = bundle_of(node)[f"{node.name}/settings.conf"]
+        self.assertIn("rule.r.action.1.body", saved)
+        self.assertNotIn("hush", saved)
+
     def test_all_nodes_contribute_and_a_stopped_one_is_named(self):
         first = self.scene.node().start()
         host = self.scene.host()
