@@ -21,6 +21,17 @@ bool has_go_auth_format(const BackendSettings& settings) {
   return settings.text("response_format").starts_with(go_auth::format_prefix);
 }
 
+/// Frameworks redirect `/user` to `/user/`. Passwords never follow to another server.
+std::optional<http::Url> redirection(const http::Url& from, const http::Response& response) {
+  if (response.status != 307 && response.status != 308) return std::nullopt;
+  for (const auto& [name, value] : response.headers) {
+    if (name != "location") continue;
+    const auto to = http::Url::parse(value.starts_with('/') ? from.origin() + value : value);
+    if (to && to->origin() == from.origin()) return *to;
+  }
+  return std::nullopt;
+}
+
 class HttpBackend final : public node::AuthBackend {
  public:
   using Questions = std::map<node::AuthQuestion::About, HttpQuestion>;
@@ -62,8 +73,7 @@ class HttpBackend final : public node::AuthBackend {
     auto filled = questions_.at(question.about).fill(question);
     if (!filled) return node::AuthAnswer::provoked_error(filled.error().message);
     if (of_go_auth_) {
-      open_[id] = client_.send(filled->url, std::move(filled->request),
-                               std::bind_front(&HttpBackend::go_auth_answered, this, id, question));
+      send_to_go_auth(id, question, *filled, /*follows=*/true);
       return std::nullopt;
     }
     const auto answered = [this, id, about = question.about](const Result<http::Response>& response) {
@@ -80,6 +90,15 @@ class HttpBackend final : public node::AuthBackend {
   }
 
  private:
+  void send_to_go_auth(node::AuthQuestionId id, const node::AuthQuestion& question,
+                       const HttpQuestion::Filled& sent, bool follows) {
+    open_[id] = client_.send(sent.url, sent.request, [=, this](const Result<http::Response>& response) {
+      const auto next = response && follows ? redirection(sent.url, *response) : std::nullopt;
+      next ? send_to_go_auth(id, question, {*next, sent.request}, false)
+           : go_auth_answered(id, question, response);
+    });
+  }
+
   void go_auth_answered(node::AuthQuestionId id, node::AuthQuestion question,
                         const Result<http::Response>& response) {
     open_.erase(id);

@@ -233,6 +233,17 @@ std::optional<ReasonCode> Clients::unsubscribe(std::string_view client_id, std::
 }
 
 void Clients::review(std::string_view client_id, Review judge, Now now) {
+  // Dynamic security also cancels the wills that wait for their delay.
+  if (client_id.empty() && world_.access.is_reserved(topic::command_topic)) {
+    const auto cancel_will = [this, judge](Session& session, Now) {
+      if (session.online || !session.will) return;
+      const auto zone = static_cast<std::uint16_t>(world_.zones.index_of(*session.zone));
+      if (judge({session.client_id, session.username, session.peername, zone}) ==
+          ReasonCode::administrative_action)
+        life_.drop_will(session);
+    };
+    world_.jobs.run("revoking wills", changing_session_pass(world_.sessions, cancel_will), now);
+  }
   const auto look_at = [this, judge = std::move(judge)](Channel& channel, Now at) {
     if (channel.state != ChannelState::connected) return;
     const Session& session = *channel.session;

@@ -17,13 +17,13 @@ namespace {
 
 class DynsecTest : public testing::ContextTest {
  protected:
-  void send(const std::string& commands) {
+  void submit(const std::string& commands) {
     control_->handle(std::make_unique<node::CommandRequest>(node::CommandRequest{
                          node::WorkerIndex(0), 0, {.payload = "{\"commands\":[" + commands + "]}"}}),
                      now_);
   }
   std::string run(const std::string& commands) {
-    send(commands);
+    submit(commands);
     settle();
     return std::string(published_.back()->payload());
   }
@@ -118,8 +118,9 @@ TEST_F(DynsecTest, ANewRoleInheritsNoHoldersAndDropsThemInSlices) {
 }
 
 TEST_F(DynsecTest, WaitingCommandsAndResponsesAreBounded) {
-  for (int n = 0; n < 10; ++n) send(std::string(8'000'000, 'x'));
+  for (int n = 0; n < 10; ++n) submit(std::string(8'000'000, 'x'));
   EXPECT_NE(published_.back()->payload().find("try again later"), std::string::npos);
+  settle();
   give_ann({.text_name = std::string(1'000'000, 'x')});
   std::string reads;
   for (int n = 0; n < 70; ++n) reads += R"({"command":"getRole","rolename":"r"},)";
@@ -137,6 +138,50 @@ TEST_F(DynsecTest, AnInterruptedSeedIsRepeatedButACompleteOneNever) {
   EXPECT_FALSE(fails_with("error", R"({"command":"deleteClient","username":"ann"})"));
   seed(R"({"clients":[{"username":"ann"},{"username":"bob"}]})");
   EXPECT_EQ(directory_.size(Kind::client), 0U);
+}
+
+/// A node whose writes are later than all others, and arrive when they are merged.
+struct CutOffNode {
+  Directory directory;
+  std::uint64_t time = UINT64_MAX / 2;
+  node::dynsec::Table table{directory, [this](std::string_view key, std::string_view value, Now) {
+                              table.rows().apply(key, {++time, 1}, value);
+                            }};
+};
+
+void copy_rows(node::dynsec::Table& from, node::dynsec::Table& to) {
+  from.rows().for_each(cluster::BucketSet().set(), std::bind_front(&node::LwwRows::apply, &to.rows()));
+}
+
+TEST_F(DynsecTest, AConcurrentChangeOfRolesUndoesNoRevocation) {
+  const Entity revoked{.password_hash = "new", .disabled = true, .roles = {{"tmp"}}};
+  CutOffNode other;
+  for (const char* name : {"changed", "deleted", "successor"}) {
+    table_.put(Kind::client, name, {.password_hash = "old", .roles = {{"admin"}, {"tmp"}}}, now_);
+    copy_rows(table_, other.table);
+    other.table.put(Kind::client, name, {.password_hash = "old", .roles = {{"admin"}, {"more"}}}, now_);
+  }
+  for (const char* name : {"deleted", "successor"}) table_.erase(Kind::client, name, now_);
+  for (const char* name : {"changed", "successor"}) table_.put(Kind::client, name, revoked, now_);
+  copy_rows(other.table, table_);
+  copy_rows(table_, other.table);
+  for (const Directory* one : {&directory_, &other.table.directory()}) {
+    EXPECT_EQ(one->find(Kind::client, "deleted"), nullptr);
+    EXPECT_TRUE(one->find(Kind::client, "successor")->grants_the_same(revoked));
+    EXPECT_TRUE(one->find(Kind::client, "changed")
+                    ->grants_the_same({.password_hash = "new", .disabled = true, .roles = {{"more"}}}));
+  }
+}
+
+TEST_F(DynsecTest, ALargeChangeReplacesTheRowsOfEarlierOnes) {
+  table_.put(Kind::client, "ann", {}, now_);
+  const std::size_t rows = table_.rows().size();
+  table_.put(Kind::client, "ann", {.disabled = true}, now_);
+  Entity large;
+  for (int n = 100; n < 400; ++n) large.roles.push_back({std::to_string(n)});
+  table_.put(Kind::client, "ann", large, now_);
+  EXPECT_TRUE(directory_.find(Kind::client, "ann")->grants_the_same(large));
+  EXPECT_EQ(table_.rows().size(), rows);
 }
 
 TEST(DynsecFile, IsRefusedAsAWhole) {

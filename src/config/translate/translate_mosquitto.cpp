@@ -330,6 +330,8 @@ class MosquittoTranslator {
     };
     if (!uses || lacks_users || plugin_.backends.size() > 1)
       settings.emplace_back("auth_order", order(lacks_users ? "-mnesia" : "mnesia", uses));
+    // mosquitto asks dynamic security before its password file.
+    if (uses && !lacks_users && !plugin_.is_go_auth) settings.emplace_back("auth_order", "dynsec");
     if (uses && !plugin_.allows_all_topics) {
       settings.emplace_back("acl_nomatch", "deny");
     } else {

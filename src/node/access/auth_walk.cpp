@@ -320,9 +320,11 @@ void AuthWalk::plan_topics(const std::vector<AuthMember*>& order) {
 
 /// A member without a veto could only add rights, so the users of other members can connect without it.
 bool AuthWalk::tolerates_failure(const AuthMember& member, const AuthAnswer& answer) const {
-  const bool is_of_other = !outcome_.member.empty() && outcome_.member != member.name;
-  return is_ignored(member, answer) ||
-         (member.cannot_veto() && is_of_other && member.is_asked(About::connect));
+  if (is_ignored(member, answer)) return true;
+  if (!member.cannot_veto() || outcome_.member.empty()) return false;
+  // Such rules only say whether it is a superuser; its topics are still requested one by one.
+  if (question_.about == About::rules && member.is_asked(About::topic)) return true;
+  return outcome_.member != member.name && member.is_asked(About::connect);
 }
 
 void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "base/bytes.hpp"
+#include "base/hash.hpp"
+#include "node/dynsec/properties.hpp"
 
 namespace meshmq::node::dynsec {
 
@@ -10,6 +12,7 @@ namespace {
 
 // Rows are loaded and synchronized in this order, so a seeded row never applies before its edit.
 constexpr char marker_row = '!';
+constexpr char property_row = 'd';
 constexpr char edited_row = 'e';
 constexpr char seeded_row = 's';
 constexpr std::size_t marker_bytes = 18;
@@ -26,14 +29,51 @@ std::string seed_prefix(std::uint64_t seed) {
   return prefix;
 }
 
+/// The row with which the entity was created; nullptr if it does not exist.
+const std::string* base_of(const LwwRows& rows, std::uint64_t seed, std::string_view id) {
+  const std::string* value = rows.find(edited_row + std::string(id));
+  if (value == nullptr) value = rows.find(seed_prefix(seed).append(id));
+  return value == nullptr || *value == deleted_value ? nullptr : value;
+}
+
+/// It names the base, so that a late change to a deleted client does not apply to its successor.
+std::string property_prefix(std::string_view id, std::string_view base) {
+  std::string prefix(1, property_row);
+  ByteWriter(prefix).bytes32(id);
+  ByteWriter(prefix).u64(hash_bytes(base));
+  return prefix;
+}
+
+/// A removed link needs more than a tombstone only if the base has it.
+Properties changed_properties(const Entity& base, const Entity& before, const Entity& after) {
+  const Properties original = properties_of(base);
+  Properties changes = properties_of(after);
+  for (const auto& [name, value] : properties_of(before)) {
+    const auto [change, is_removed] = changes.emplace(name, original.contains(name) ? deleted_value : "");
+    if (!is_removed && change->second == value) changes.erase(change);
+  }
+  return changes;
+}
+
 }  // namespace
 
 Table::Table(Directory& directory, Write write) : directory_(directory), write_(std::move(write)) {
   rows_.on_change = std::bind_front(&Table::changed, this);
 }
 
+/// Only what has changed is written, so that a concurrent change of a membership on another node cannot undo
+/// a deletion, a new password or the removal of another role.
 void Table::put(Kind kind, std::string_view name, const Entity& entity, Now now) {
-  edit(id_of(kind, name), entity.encode(), now);
+  // Each row makes every node decode the entity again.
+  constexpr std::size_t changes_max = 256;
+  const std::string id = id_of(kind, name);
+  const std::string* base = base_of(rows_, seed_, id);
+  if (base == nullptr || kind == Kind::setting) return edit(id, entity.encode(), now);
+  const Properties changes = changed_properties(Entity::decode(*base), *directory_.find(kind, name), entity);
+  if (changes.size() > changes_max) return edit(id, entity.encode(), now);
+  const std::string prefix = property_prefix(id, *base);
+  if (!has_reached(Stage::edited)) mark(Stage::edited, seed_, now);
+  for (const auto& [property, value] : changes) write_(prefix + property, value, now);
 }
 
 void Table::erase(Kind kind, std::string_view name, Now now) {
@@ -44,6 +84,9 @@ void Table::erase(Kind kind, std::string_view name, Now now) {
 void Table::edit(const std::string& id, std::string_view value, Now now) {
   if (!has_reached(Stage::edited)) mark(Stage::edited, seed_, now);
   write_(edited_row + id, value, now);
+  std::string of_any_base = property_prefix(id, "");
+  of_any_base.resize(of_any_base.size() - sizeof(std::uint64_t));
+  for (const auto& [key, unused] : all_rows(rows_.scan(of_any_base))) write_(key, "", now);
 }
 
 bool Table::has_reached(Stage stage) const {
@@ -74,6 +117,7 @@ void Table::mark(Stage stage, std::uint64_t seed, Now now) {
 }
 
 void Table::changed(std::string_view key, std::string_view value) {
+  if (key.starts_with(property_row)) return refresh(ByteReader(key.substr(1)).bytes32());
   if (key.starts_with(edited_row)) return refresh(key.substr(1));
   if (const std::string prefix = seed_prefix(seed_); key.starts_with(prefix))
     return refresh(key.substr(prefix.size()));
@@ -96,10 +140,15 @@ void Table::choose_seed() {
 void Table::refresh(std::string_view id) {
   const auto kind = static_cast<Kind>(id.empty() ? '\0' : id.front());
   if (kind != Kind::client && kind != Kind::group && kind != Kind::role && kind != Kind::setting) return;
-  const std::string* value = rows_.find(edited_row + std::string(id));
-  if (value == nullptr) value = rows_.find(seed_prefix(seed_).append(id));
-  const bool exists = value != nullptr && *value != deleted_value;
-  directory_.set(kind, id.substr(1), exists ? std::optional(Entity::decode(*value)) : std::nullopt);
+  const std::string* base = base_of(rows_, seed_, id);
+  if (base == nullptr) return directory_.set(kind, id.substr(1), std::nullopt);
+  const std::string prefix = property_prefix(id, *base);
+  const auto changes = all_rows(rows_.scan(prefix));
+  if (changes.empty()) return directory_.set(kind, id.substr(1), Entity::decode(*base));
+  Properties properties = properties_of(Entity::decode(*base));
+  for (const auto& [key, value] : changes) properties[std::string(key.substr(prefix.size()))] = value;
+  std::erase_if(properties, [](const auto& property) { return property.second == deleted_value; });
+  directory_.set(kind, id.substr(1), entity_of(properties));
 }
 
 }  // namespace meshmq::node::dynsec

@@ -171,6 +171,22 @@ class Receiving(DynsecTest):
         self.assertEqual(login(node, "ann", **lasting).receive().topic, "room/2")
         eventually_equal(lambda: str(node.subscriptions()).count("room/1"), 0, "it has left the group")
 
+    def test_a_deleted_client_keeps_neither_subscription_nor_will(self):
+        node = self.start({"acl_nomatch": "deny"})
+        node.ctl("user", "add", "ann", "pw")
+        lasting = {"clean": False, "properties": {"session_expiry": 600}}
+        login(node, "ann", **lasting).subscribe("room/#")
+        will = Message("room/will", "x", 0, False, False, {"will_delay": 500})
+        login(node, "ann", "gone", will=will, **lasting).drop()
+        eventually(lambda: "connected=false" in node.ctl("clients", "show", "gone").out, "it is offline")
+        self.admin.do("deleteClient", username="ann")
+        self.assertTrue(login(node, "ann", **lasting).session_present)
+        self.assertNotIn("room/#", str(node.subscriptions()))
+        self.admin.client.subscribe("room/#")
+        # The end of the session would publish the will.
+        login(node, "bob", "gone").publish("room/after", "x")
+        self.assertEqual(self.admin.client.receive().topic, "room/after")
+
 
 class Manual(SceneTest):
     def test_the_page(self):

@@ -35,6 +35,10 @@ def may_subscribe(client, *filters):
 
 class HttpAndFiles(BackendTest):
     def answer(self, request):
+        if request.path == "/moved":
+            return 307, "", {"Location": self.location}
+        if request.path == "/broken":
+            return (500,)
         asked = request.params
         allowed = {
             "/user": asked.get("password") == "web",
@@ -77,6 +81,16 @@ class HttpAndFiles(BackendTest):
         self.assertTrue(may_publish(ann, "own/1"))
         ann.start_publish("own/web", "x", 1)
         self.assertEqual(ann.wait_closed(), 0x89)
+
+    def test_a_redirect_and_a_failing_request_for_superusers(self):
+        self.replies, self.location = [(403, ""), (200, "")], "/user"
+        node = self.begin(http_getuser_uri="/moved", http_superuser_uri="/broken")
+        client = node.open("web", 5).connect(username="root", password="web")
+        self.assertEqual([may_publish(client, topic) for topic in ("own/web", "x")], [True, False])
+        for self.location, code in (f"{self.url}/user", 0), ("/moved", NOT_AUTHORIZED):
+            self.assertEqual(login_code(node, "ann", "web"), code)
+        self.location = self.url.replace("http:", "https:") + "/user"
+        self.assertEqual(login_code(node, "ann", "web"), NOT_AUTHORIZED)
 
     def test_forms_registered_checks_and_changed_files(self):
         self.replies = (200, "not ok"), (200, "ok")

@@ -51,6 +51,19 @@ bool needs_receive_filter(const Channel& channel) {
          std::ranges::any_of(cached_auth->rights.layers, has_receive_rules, &AclLayer::rules);
 }
 
+/// Its entry may have been deleted, together with the rules that filtered its deliveries.
+bool is_left_to_local_rules_by_dynsec(const Channel& channel) {
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  if (cached_auth == nullptr || needs_receive_filter(channel)) return false;
+  bool found = false;
+  for (const AclLayer& layer : cached_auth->rights.layers) {
+    if (layer.kind != AclLayer::Kind::fetched && layer.kind != AclLayer::Kind::asked) continue;
+    found = layer.origin && layer.origin->backend == dynsec_member;
+    if (!found) return false;
+  }
+  return found;
+}
+
 bool needs_delivery_filter(const Channel& channel) {
   return channel.zone->acl_filter_delivery && channel.zone->enable_acl && !asks_per_topic(channel) &&
          !needs_receive_filter(channel);
@@ -227,6 +240,8 @@ Resumption resumption_of(World& world, const Channel& channel, std::string_view 
       session->zone->zone_name != channel.zone->zone_name ||
       (filters_deliveries(*session) && !needs_delivery_filter(channel)))
     return Resumption::reauthorize;
+  if (!world.config.rewrite_subscribe && is_left_to_local_rules_by_dynsec(channel))
+    return Resumption::recheck;
   // Rules may name addresses. The same user must not lose subscriptions because a backend is failing, or
   // because a filter was rewritten after it had been authorized.
   if (authorization_of(channel) != nullptr || world.config.rewrite_subscribe) return Resumption::keep;
