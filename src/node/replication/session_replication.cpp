@@ -6,6 +6,7 @@
 
 #include "broker/contract/lane_name.hpp"
 #include "node/contract/absent_nodes.hpp"
+#include "node/replication/promotion_rules.hpp"
 #include "node/replication/rack_order.hpp"
 
 namespace meshmq::node {
@@ -502,35 +503,8 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
   const bool able = stage_ == Stage::serving && !ending_ && !promotion_.busy() && replica.is_usable() &&
                     held_.is_on_disk(replica);
   if (!due || !able || !replica_reports_.all_have_reported() || !replica_reports_.is_best(replica)) return;
-  if (!awaits_rival(replica)) promotion_.begin(id, owns_wills(replica));
-}
-
-/// Another node is about to report a replica of the same journal that it has held back, and could take that
-/// for the best. Only a current replica of a missing member need not wait for it.
-bool SessionReplication::awaits_rival(const StoredReplica& replica) const {
-  const cluster::Cluster& cluster = context_.cluster;
-  if (!replica.left_behind && cluster.membership().is_member(replica.primary) &&
-      !cluster.running(replica.primary))
-    return false;
-  return std::ranges::any_of(held_back_.all(), [&](const auto& item) {
-    return item.first != context_.config.name &&
-           std::ranges::count(item.second, replica.position.log, &LogPosition::log) != 0;
-  });
-}
-
-/// Peers keep only the wills of a process that they saw fail. A primary that is running has lost its disk,
-/// and the process that wrote the replica decides.
-bool SessionReplication::owns_wills(const StoredReplica& replica) const {
-  const cluster::Cluster& cluster = context_.cluster;
-  const FailoverPolicy::End end = failover_.end_of(replica.primary, replica.included_by);
-  const bool is_back = replica_reports_.primary_of(replica) != nullptr;
-  const bool has_stopped =
-      is_back ? end == FailoverPolicy::End::stopped
-              : cluster.said_goodbye(replica.primary) || cluster.membership().was_stopped(replica.primary);
-  const bool is_unmet =
-      is_back ? end == FailoverPolicy::End::unseen : failover_.incarnation_of(replica.primary) == 0;
-  return (has_stopped && !replica_reports_.is_outdated(replica)) ||
-         (is_unmet && !replica_reports_.has_survivor());
+  if (!awaits_rival(replica, context_, held_back_))
+    promotion_.begin(id, replica_owns_wills(replica, context_.cluster, replica_reports_, failover_));
 }
 
 void SessionReplication::report() {

@@ -131,8 +131,6 @@ class SessionReplication final : public ControlPart {
   bool is_building_replica(const std::string& primary) const;
   void end_holding_back(Now now);
   void judge(ReplicaId id, StoredReplica& replica, Now now);
-  bool awaits_rival(const StoredReplica& replica) const;
-  bool owns_wills(const StoredReplica& replica) const;
   void give_up_lanes();
   void report();
   bool promote_replica(const std::string& primary, const std::string& client_id = {});
