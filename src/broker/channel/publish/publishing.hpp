@@ -78,7 +78,7 @@ class Publishing {
   OlderNodes& older_nodes() { return older_nodes_; }
   /// The journal has wills or QoS 2 messages that a restart would route a second time.
   bool has_unsettled_records() const { return !unsettled_.empty(); }
-  /// The token is that of a delayed message or a stored QoS 2 message that has been routed. After a refusal it
+  /// The token is of a delayed message or a stored QoS 2 message that has been routed. After a refusal it
   /// would be published again, or taken for accepted.
   bool is_beyond_refusal(PublishToken token) const;
   /// Resumes reading, unless too many of the client's acknowledgements are pending.
