@@ -63,6 +63,9 @@ std::string oidc_obstacle(Translator& t, const Place& oidc) {
     return "dashboard.sso.oidc.role_expr has no default, and of jq only a constant or a path is translated";
   if (!is_base_url(t.text(oidc["issuer"]), "https")) return "the issuer is not an HTTPS URL";
   if (t.text(oidc["clientid"]).empty()) return "clientid is missing";
+  const std::string shown = t.text(oidc["name_var"], "${sub}");
+  if (shown.find('}', shown.find("${")) == std::string::npos || shown.find("${}") != std::string::npos)
+    return "name_var names no claim";
   if (!has_oidc_secret(t, oidc)) return "the file of the secret cannot be read";
   const std::string own = t.text(oidc["dashboard_addr"], emqx_dashboard_addr);
   if (!is_base_url(own, "https") && !is_base_url(own, "http")) return "dashboard_addr is not a URL";

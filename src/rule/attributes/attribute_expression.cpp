@@ -14,10 +14,25 @@ namespace meshmq::rule {
 
 namespace {
 
+bool is_false_claim(const Value& value) {
+  for (const std::string_view word : {"false", "False", "FALSE", "0"}) {
+    if (value.text() == word) return true;
+  }
+  return value.real(1) == 0 || (value.is_object() && value.size() == 0);
+}
+
+void collect_variable_names(const AttributeTerm& term, std::vector<std::string>& names) {
+  if (term.kind == AttributeTerm::Kind::variable) names.emplace_back(term.value.text());
+  for (const AttributeTerm& operand : term.operands) collect_variable_names(operand, names);
+}
+
 class AttributeEvaluation {
  public:
-  AttributeEvaluation(const Value& variables, const Environment& environment)
-      : variables_(variables), environment_(environment), input_(variables, environment, work_) {}
+  AttributeEvaluation(const Value& variables, const Environment& environment, bool of_claims = false)
+      : of_claims_(of_claims),
+        variables_(variables),
+        environment_(environment),
+        input_(variables, environment, work_) {}
 
   Result<std::string> text_of(const AttributeTerm& root) {
     const Outcome value = evaluate(root);
@@ -39,15 +54,15 @@ class AttributeEvaluation {
       case Kind::literal:
         return term.value.view();
       case Kind::variable: {
-        // The name of a claim may be a URL, with dots.
-        const Value* whole = variables_.find(term.value.text());
-        const Value& found = whole != nullptr ? *whole : variables_.at_path(term.value.text());
+        const std::string_view name = term.value.text();
+        const Value& found = of_claims_ ? variables_[name] : variables_.at_path(name);
         return found.is_missing() ? Outcome() : found.view();
       }
       case Kind::coalesce:
         return coalesce(term);
       case Kind::iif: {
         const Value condition = value_or_empty(term.operands[0]);
+        if (of_claims_ && is_false_claim(condition)) return evaluate(term.operands[2]);
         return evaluate(term.operands[condition.boolean(!is_empty_value(condition)) ? 1 : 2]);
       }
       case Kind::is_empty:
@@ -81,11 +96,16 @@ class AttributeEvaluation {
       values.push_back(*std::move(value));
     }
     if (term.kind == Kind::array) return work_.list(values);
+    for (std::size_t i = 0; of_claims_ && i < values.size(); ++i) {
+      if (term.function->type_of(i) == 'a' && values[i].is_text())
+        values[i] = work_.list(std::span(&values[i], 1));
+    }
     const Call call{
         term.function->name, values, term.regex.get(), Dialect::v5, input_, environment_, work_, state_};
     return checked_call(*term.function, call, values);
   }
 
+  const bool of_claims_;
   const Value& variables_;
   const Environment& environment_;
   Workspace work_;
@@ -115,6 +135,17 @@ Result<AttributeExpression> AttributeExpression::parse_precondition(std::string_
 
 Result<AttributeExpression> AttributeExpression::parse_with_any_variables(std::string_view text) {
   return from_root(parse_attribute_term(text, AttributeScope::any));
+}
+
+Result<std::string> AttributeExpression::evaluate_claims(const Value& claims,
+                                                         const Environment& environment) const {
+  return AttributeEvaluation(claims, environment, /*of_claims=*/true).text_of(*root_);
+}
+
+std::vector<std::string> AttributeExpression::variable_names() const {
+  std::vector<std::string> names;
+  collect_variable_names(*root_, names);
+  return names;
 }
 
 }  // namespace meshmq::rule

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.hpp"
 #include "rule/sql/statement.hpp"
@@ -25,6 +26,10 @@ class AttributeExpression {
 
   /// `variables` is an object. Errc::not_found: the expression needs one that the client lacks.
   Result<std::string> evaluate(const Value& variables, const Environment& environment) const;
+  /// The same for loosely typed claims, each under its whole name: "false", 0 and {} are false as conditions,
+  /// and a text stands for a list of one.
+  Result<std::string> evaluate_claims(const Value& claims, const Environment& environment) const;
+  std::vector<std::string> variable_names() const;
 
  private:
   static Result<AttributeExpression> from_root(Result<AttributeTerm> root);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "rule/sql/json.hpp"
+#include "rule/sql/template.hpp"
 
 namespace meshmq::server {
 
@@ -16,6 +17,27 @@ constexpr double provider_clock_leeway_s = 60;
 bool is_usable_identity(std::string_view text) {
   return !text.empty() && text.size() <= 255 &&
          std::ranges::none_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; });
+}
+
+bool is_below_claim(std::string_view path, std::string_view name) {
+  return path.starts_with(name) && path.substr(name.size()).starts_with('.');
+}
+
+/// A dot separates levels, but may also be part of a name, as in a URL. nullptr: there is none.
+const rule::Value* find_claim(const rule::Value& claims, std::string_view path) {
+  const rule::Value* found = claims.find(path);
+  for (const rule::Member& claim : claims.members()) {
+    if (found == nullptr && is_below_claim(path, claim.name()))
+      found = find_claim(claim.value, path.substr(claim.name().size() + 1));
+  }
+  return found;
+}
+
+/// [OpenID Connect Core 5.6.2] Entra ID does this to a long list of groups, which must not pass for none.
+bool is_withheld_claim(const rule::Value& claims, std::string_view path) {
+  return std::ranges::any_of(claims["_claim_names"].members(), [path](const rule::Member& claim) {
+    return path == claim.name() || is_below_claim(path, claim.name());
+  });
 }
 
 /// Empty if there is none.
@@ -45,6 +67,14 @@ Result<rule::Value> check_id_claims(std::string_view json, const ExpectedClaims&
   return claims;
 }
 
+bool has_needed_claims(const OidcSettings& settings, const rule::Value& claims) {
+  const auto is_there = [&](const std::string& path) {
+    return path.empty() || find_claim(claims, path) != nullptr;
+  };
+  return std::ranges::all_of(settings.role.variable_names(), is_there) &&
+         std::ranges::all_of(settings.name, is_there, &OidcSettings::NamePart::claim);
+}
+
 Result<rule::Value> add_userinfo(const rule::Value& claims, std::string_view json) {
   auto merged = rule::parse_json(json);
   if (!merged) return fail(Errc::malformed, "userinfo: expected JSON, neither signed nor encrypted");
@@ -55,17 +85,30 @@ Result<rule::Value> add_userinfo(const rule::Value& claims, std::string_view jso
 }
 
 std::string name_from_claims(const OidcSettings& settings, const rule::Value& claims) {
-  const auto is_unset = [&](const rule::Template::Segment& part) {
-    return part.placeholder && (part.lookup(claims).is_missing() || part.lookup(claims).is_null());
-  };
-  const std::string name = settings.name.render(claims).value_or("");
-  const bool is_usable = is_usable_identity(name) && std::ranges::none_of(settings.name.segments(), is_unset);
+  std::string name;
+  bool is_complete = true;
+  for (const OidcSettings::NamePart& part : settings.name) {
+    name += part.text;
+    if (part.claim.empty()) continue;
+    const rule::Value* value = find_claim(claims, part.claim);
+    is_complete = is_complete && value != nullptr && (value->is_text() || value->is_number());
+    if (is_complete) rule::append_text(name, *value, rule::Dialect::v5);
+  }
+  const bool is_usable = is_complete && is_usable_identity(name);
   return fmt::format("oidc:{}", is_usable ? std::string_view(name) : claims["sub"].text());
 }
 
 Result<node::Role> role_from_claims(const OidcSettings& settings, const rule::Value& claims, Now now) {
+  rule::Value needed = rule::Value::object();
+  for (const std::string& path : settings.role.variable_names()) {
+    if (const rule::Value* value = find_claim(claims, path)) {
+      needed.set(path, *value);
+    } else if (is_withheld_claim(claims, path)) {
+      return fail(Errc::refused, fmt::format("the provider sent only a reference to the claim {}", path));
+    }
+  }
   const rule::Variables none;
-  const auto role = settings.role.evaluate(claims, {.now = now, .variables = &none});
+  const auto role = settings.role.evaluate_claims(needed, {.now = now, .variables = &none});
   if (role && *role == "administrator") return node::Role::administrator;
   if (role && *role == "viewer") return node::Role::viewer;
   std::string names;

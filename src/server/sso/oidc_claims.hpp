@@ -21,6 +21,8 @@ struct ExpectedClaims {
 
 /// [OpenID Connect Core 3.1.3.7] For an ID token whose signature has been verified.
 Result<rule::Value> check_id_claims(std::string_view json, const ExpectedClaims& expected);
+/// Whether role_expr and name_var find all that they read.
+bool has_needed_claims(const OidcSettings& settings, const rule::Value& claims);
 /// Adds the claims that the ID token lacks. Fails if they describe another user.
 Result<rule::Value> add_userinfo(const rule::Value& claims, std::string_view json);
 

@@ -41,11 +41,8 @@ void OidcLogin::fetch(const http::Url& address, http::Request request,
       });
 }
 
-void OidcLogin::retire(std::string_view next_hash, Now now) {
+void OidcLogin::retire() {
   for (const rest::Call& call : waiting_) refuse(call, sso_invalid, "the settings have changed");
-  if (next_hash == settings_.hash) return;
-  access_.accounts().sso_tokens().revoke_if(
-      [this](const node::SsoLoginRow& row) { return row.settings_hash == settings_.hash; }, now);
 }
 
 // ---------------------------------------------------------------- the three requests
@@ -72,8 +69,12 @@ void OidcLogin::callback(const rest::Call& call) {
         call, sso_invalid,
         "the login has ended, or was not started in this browser at dashboard.sso.oidc.dashboard_addr");
   if (const std::string_view error = call.get("error"); !error.empty()) {
+    std::string description(call.get("error_description").substr(0, 200));
+    std::replace_if(
+        description.begin(), description.end(), [](char c) { return c < ' ' || c > '~' || c == '\''; }, ' ');
     return refuse(call, error == "access_denied" ? sso_denied : sso_failed,
-                  fmt::format("authorization_endpoint: {}", known_oauth_error(error)));
+                  fmt::format("authorization_endpoint: {} '{}'", known_oauth_error(error), description),
+                  description);
   }
   const std::string code(call.get("code"));
   if (code.empty()) return refuse(call, sso_invalid, "the callback has no code");
@@ -144,9 +145,10 @@ rest::Call OidcLogin::dequeue(Waiting::iterator place) {
 
 /// The cookie stays, or a link on another site could cancel a login. The caller is not authenticated, so only
 /// the log has the reason.
-void OidcLogin::refuse(const rest::Call& call, const Refusal& refusal, std::string_view why) {
+void OidcLogin::refuse(const rest::Call& call, const Refusal& refusal, std::string_view why,
+                       std::string_view quoted) {
   ++(*api_.context().sso_logins.*refusal.counter);
-  log_.about({{}, call.peer, {}}, LogLevel::warning, "Single sign-on from {} failed: {}", call.peer, why);
+  log_.about({quoted, call.peer, {}}, LogLevel::warning, "Single sign-on from {} failed: {}", call.peer, why);
   if (call.endpoint->method == "GET") return call.respond(redirect_to_page(refusal.code));
   call.refuse(refusal.status, refusal.code, "Single sign-on failed. The node's log has the reason.");
 }

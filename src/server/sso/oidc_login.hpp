@@ -39,9 +39,8 @@ class OidcLogin final : public rest::SingleSignOn {
   std::optional<node::SsoLoginRow> find_login(std::string_view token, Now now) const override;
 
   const OidcSettings& settings() const { return settings_; }
-  /// The last call before a replacement. It answers the waiting requests and, unless `next_hash` is the
-  /// current one, deletes the tokens, so that restoring the settings does not revive them.
-  void retire(std::string_view next_hash, Now now);
+  /// The last call before a replacement. It answers the waiting requests.
+  void retire();
 
   /// A reason for which a login ends without a token.
   struct Refusal {
@@ -58,7 +57,9 @@ class OidcLogin final : public rest::SingleSignOn {
   std::optional<Waiting::iterator> enqueue(const rest::Call& call);
   rest::Call dequeue(Waiting::iterator place);
   void admit(const rest::Call& call, const rule::Value& claims, Now now);
-  void refuse(const rest::Call& call, const Refusal& refusal, std::string_view why);
+  /// `quoted` is the part of `why` that the caller has chosen, and which the log limits like a name.
+  void refuse(const rest::Call& call, const Refusal& refusal, std::string_view why,
+              std::string_view quoted = {});
   http::Response redirect_to_page(std::string_view outcome) const;
   void respond(const rest::Call& call, http::Response response, std::string_view cookie,
                Duration lifetime) const;

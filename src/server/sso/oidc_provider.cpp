@@ -22,13 +22,15 @@ http::Request provider_request(std::string method, std::string target = {}) {
   return {std::move(method), std::move(target), {{"accept", "application/json"}}, {}, {}};
 }
 
+/// Errc::refused is about the code, and Errc::invalid_argument about the client's credentials.
 Result<std::string> provider_body(std::string_view what, const Result<http::Response>& response) {
   if (!response) return fail(Errc::unreachable, fmt::format("{}: {}", what, response.error().message));
   if (response->status == 200) return response->body;
   const rule::Value body = rule::parse_json(response->body).value_or(rule::Value());
   const std::string_view code = known_oauth_error(body["error"].text());
-  return fail(code == "invalid_grant" ? Errc::refused : Errc::unreachable,
-              fmt::format("{}: status {}, {}", what, response->status, code));
+  Errc kind = code == "invalid_grant" ? Errc::refused : Errc::unreachable;
+  if (code == "invalid_client" || code == "unauthorized_client") kind = Errc::invalid_argument;
+  return fail(kind, fmt::format("{}: status {}, {}", what, response->status, code));
 }
 
 }  // namespace
@@ -68,7 +70,8 @@ Result<OidcMetadata> OidcMetadata::parse(std::string_view json, std::string_view
   const auto supports = [&](const rule::Value& method) {
     return std::ranges::count(document["token_endpoint_auth_methods_supported"].items(), method) > 0;
   };
-  found.wants_secret_in_body = supports("client_secret_post") && !supports("client_secret_basic");
+  found.takes_secret_in_body = supports("client_secret_post");
+  found.takes_secret_in_header = !found.takes_secret_in_body || supports("client_secret_basic");
   return found;
 }
 
@@ -135,7 +138,8 @@ void OidcProvider::authorization_url(const LoginAttempt& attempt, Now now, const
 }
 
 /// [RFC 6749 2.3.1, 4.1.3]
-http::Request OidcProvider::token_request(const std::string& code, const LoginAttempt& attempt) const {
+http::Request OidcProvider::token_request(const std::string& code, const LoginAttempt& attempt,
+                                          bool secret_in_body) const {
   const std::string id = url::encode(settings_.keys.client_id);
   const std::string secret = url::encode(settings_.keys.secret);
   http::Request request = provider_request("POST");
@@ -144,12 +148,24 @@ http::Request OidcProvider::token_request(const std::string& code, const LoginAt
                              url::encode(code), url::encode(settings_.redirect_uri()), attempt.verifier);
   if (secret.empty()) {
     request.body += fmt::format("&client_id={}", id);
-  } else if (metadata_.wants_secret_in_body) {
+  } else if (secret_in_body) {
     request.body += fmt::format("&client_id={}&client_secret={}", id, secret);
   } else {
     request.headers.emplace_back("authorization", "Basic " + sasl::to_base64(id + ":" + secret));
   }
   return request;
+}
+
+/// Discovery does not tell for which of the two methods this client is registered.
+void OidcProvider::ask_for_tokens(const std::string& code, const LoginAttempt& attempt,
+                                  const Done<std::string>& done) {
+  const bool has_other_method =
+      metadata_.takes_secret_in_header && metadata_.takes_secret_in_body && !settings_.keys.secret.empty();
+  ask("token_endpoint", metadata_.token, token_request(code, attempt, !metadata_.takes_secret_in_header),
+      [=, this](const Result<std::string>& body, Now now) {
+        if (body || body.error().code != Errc::invalid_argument || !has_other_method) return done(body, now);
+        ask("token_endpoint", metadata_.token, token_request(code, attempt, /*secret_in_body=*/true), done);
+      });
 }
 
 void OidcProvider::redeem(const std::string& code, const LoginAttempt& attempt, Now now,
@@ -164,7 +180,7 @@ void OidcProvider::redeem(const std::string& code, const LoginAttempt& attempt, 
   };
   when_loaded(now, [this, code, attempt, done, redeemed](const Result<void>& loaded, Now later) {
     if (!loaded) return done(tl::unexpected(loaded.error()), later);
-    ask("token_endpoint", metadata_.token, token_request(code, attempt), redeemed);
+    ask_for_tokens(code, attempt, redeemed);
   });
 }
 
@@ -192,7 +208,7 @@ void OidcProvider::read_claims(const Tokens& tokens, Now now, const Done<rule::V
   }
   const auto claims =
       check_id_claims(tokens.id.claims, {metadata_.issuer, settings_.keys.client_id, tokens.nonce, now.wall});
-  if (!claims || !metadata_.userinfo) return done(claims, now);
+  if (!claims || !metadata_.userinfo || has_needed_claims(settings_, *claims)) return done(claims, now);
   if (std::ranges::any_of(tokens.access_token, [](unsigned char c) { return c < ' '; }))
     return done(fail(Errc::malformed, "token_endpoint: the access token has control characters"), now);
   http::Request request = provider_request("GET");

@@ -20,7 +20,8 @@ struct OidcMetadata {
   http::Url token{};
   http::Url key_set{};
   std::optional<http::Url> userinfo{};
-  bool wants_secret_in_body = false;
+  bool takes_secret_in_body = false;
+  bool takes_secret_in_header = true;
 
   static Result<OidcMetadata> parse(std::string_view json, std::string_view configured_issuer);
 };
@@ -61,7 +62,9 @@ class OidcProvider {
   void load(Done<void> done);
   void load_keys(const OidcMetadata& metadata);
   void finish_load(const Result<void>& outcome, Now now);
-  http::Request token_request(const std::string& code, const LoginAttempt& attempt) const;
+  http::Request token_request(const std::string& code, const LoginAttempt& attempt,
+                              bool secret_in_body) const;
+  void ask_for_tokens(const std::string& code, const LoginAttempt& attempt, const Done<std::string>& done);
   bool has_signed(const access::JwtToken& token) const;
   void find_key(const Tokens& tokens, Now now, const Done<rule::Value>& done);
   void read_claims(const Tokens& tokens, Now now, const Done<rule::Value>& done);

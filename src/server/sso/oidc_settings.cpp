@@ -22,6 +22,20 @@ Result<http::Url> parse_base_url(std::string_view text, Result<http::Url> (*pars
   return fail(Errc::invalid_argument, "expected a URL without a query, a fragment, semicolons or spaces");
 }
 
+/// The templates of rules do not allow the colons and slashes that names of claims have.
+std::vector<OidcSettings::NamePart> split_name_var(std::string text) {
+  std::vector<OidcSettings::NamePart> parts;
+  for (;;) {
+    const std::size_t begin = text.find("${");
+    const std::size_t end = text.find('}', begin);
+    if (end == std::string::npos) break;
+    parts.push_back({text.substr(0, begin), text.substr(begin + 2, end - begin - 2)});
+    text.erase(0, end + 1);
+  }
+  parts.push_back({text, {}});
+  return parts;
+}
+
 /// Without dashboard_addr and cacertfile, which may differ between nodes and decide nobody's rights.
 std::string hash_of_oidc_keys(const config::Oidc& keys) {
   std::string text;
@@ -53,16 +67,20 @@ Result<OidcSettings> OidcSettings::read(const config::Oidc& given) {
   if (!provider) return bad_oidc_key("issuer", provider.error().message);
   const auto own = parse_base_url(given.dashboard_addr, http::Url::parse);
   if (!own) return bad_oidc_key("dashboard_addr", own.error().message);
-  if (given.role_expr == "viewer" || given.role_expr == "administrator")
-    return bad_oidc_key("role_expr", "a role needs quotes; without them it is the name of a claim");
   if (given.role_expr.starts_with('.'))
     return bad_oidc_key("role_expr", "jq is not supported; write the name of a claim without the first dot");
   const auto expression = rule::AttributeExpression::parse_with_any_variables(given.role_expr);
   if (!expression) return bad_oidc_key("role_expr", expression.error().message);
+  for (const std::string& claim : expression->variable_names()) {
+    if (claim == "viewer" || claim == "administrator")
+      return bad_oidc_key("role_expr", "a role needs quotes; without them it is the name of a claim");
+  }
+  const auto parts = split_name_var(given.name_var);
+  if (parts.front().claim.empty()) return bad_oidc_key("name_var", "expected a claim, such as ${email}");
   return OidcSettings{.keys = given,
                       .issuer = *provider,
                       .dashboard = *own,
-                      .name = rule::Template::parse(given.name_var, rule::Dialect::v5),
+                      .name = parts,
                       .role = *expression,
                       .hash = hash_of_oidc_keys(given)};
 }

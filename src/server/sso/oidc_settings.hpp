@@ -3,20 +3,25 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.hpp"
 #include "config/contract/config.hpp"
 #include "http/client.hpp"
 #include "rule/attributes/attribute_expression.hpp"
-#include "rule/sql/template.hpp"
 
 namespace meshmq::server {
 
 struct OidcSettings {
+  struct NamePart {
+    std::string text;
+    std::string claim;  ///< follows the text; empty in the last part
+  };
+
   config::Oidc keys;
   http::Url issuer;
   http::Url dashboard;
-  rule::Template name;
+  std::vector<NamePart> name;
   rule::AttributeExpression role;
   std::string hash;  ///< the same on all nodes that have the same keys
 

@@ -39,8 +39,9 @@ TEST(OidcSettingsTest, ErrorsNameTheKey) {
   for (const char* issuer : {"http://id", "http://127.0.0.1.example", "http://localhost.example"})
     EXPECT_TRUE(fails_with(settings_with(&config::Oidc::issuer, issuer), "issuer: HTTPS is required"));
   EXPECT_TRUE(settings_with(&config::Oidc::issuer, "http://[::1]:1/realm"));
-  for (const char* role : {"", "viewer", ".role", "nosuch(role)", "iif("})
+  for (const char* role : {"", "viewer", ".role", "nosuch(role)", "iif(", "iif(a, viewer, '')"})
     EXPECT_TRUE(fails_with(settings_with(&config::Oidc::role_expr, role), "role_expr:"));
+  EXPECT_TRUE(fails_with(settings_with(&config::Oidc::name_var, "email"), "name_var:"));
   for (const char* own : {"", "mq:18083", "https://mq/#/", "https://mq/;Domain=x"})
     EXPECT_TRUE(fails_with(settings_with(&config::Oidc::dashboard_addr, own), "dashboard_addr:"));
 }
@@ -114,6 +115,31 @@ TEST(OidcClaimsTest, TheSubjectReplacesAnUnusableName) {
   EXPECT_EQ(name_from_claims(settings, valid_claims().set("name", "admin")), "oidc:admin");
   for (const Value& name : {Value(), Value::null(), Value(""), Value("a\nb"), Value(std::string(256, 'a'))})
     EXPECT_EQ(name_from_claims(settings, valid_claims().set("name", name)), "oidc:7");
+}
+
+bool admits(const std::string& condition, const std::string& claims) {
+  const auto settings = settings_with(&config::Oidc::role_expr, "iif(" + condition + ", 'viewer', '')");
+  return role_from_claims(settings.value(), rule::parse_json(claims).value(), {}).has_value();
+}
+
+TEST(OidcClaimsTest, LooselyTypedClaims) {
+  for (const char* value : {"false", R"("false")", R"("False")", "0", "{}", "[]", "null"})
+    EXPECT_FALSE(admits("a", std::string(R"({"a":)") + value + "}")) << value;
+  EXPECT_TRUE(admits("a", R"({"a":"true"})"));
+  EXPECT_FALSE(admits("not(a)", R"({"a":"true"})"));
+  EXPECT_TRUE(admits("contains('ops', a)", R"({"a":"ops"})"));
+  EXPECT_FALSE(admits("contains('ops', a)", R"({"a":"devops"})"));
+}
+
+TEST(OidcClaimsTest, AWithheldClaimIsNotAnEmptyOne) {
+  EXPECT_TRUE(admits("is_empty(groups)", R"({"_claim_names":{"group":"src1"}})"));
+  EXPECT_FALSE(admits("is_empty(groups)", R"({"_claim_names":{"groups":"src1"}})"));
+}
+
+TEST(OidcClaimsTest, NamesOfClaimsMayHaveDotsAndColons) {
+  EXPECT_TRUE(admits("a.b.c.d", R"({"a":{"b":{},"b.c":{"d":true}}})"));
+  const auto settings = settings_with(&config::Oidc::name_var, "${https://a.b/c} (${sub})");
+  EXPECT_EQ(name_from_claims(*settings, valid_claims().set("https://a.b/c", "bob")), "oidc:bob (7)");
 }
 
 class OidcProviderTest : public testing::Test {
@@ -235,6 +261,21 @@ TEST_F(OidcProviderTest, AFailingUserinfoFailsTheLoginAndIsNotQuoted) {
   bodies_["/"].set("userinfo_endpoint", "https://id/me");
   bodies_["/me"].set("error", "bad token 123");
   EXPECT_TRUE(fails_with(log_in(), "userinfo: status 400, no standard error code"));
+  settings_ = *settings_with(&config::Oidc::role_expr, "sub");
+  EXPECT_FALSE(log_in());
+  settings_.name = {{"", "sub"}};
+  EXPECT_TRUE(log_in()) << "nothing is needed from it";
+}
+
+TEST_F(OidcProviderTest, OnlyRefusedCredentialsAreSentByTheOtherMethod) {
+  bodies_["/"].set("token_endpoint_auth_methods_supported",
+                   Value::list({"client_secret_basic", "client_secret_post"}));
+  for (const char* error : {"invalid_grant", "invalid_client"}) {
+    bodies_["/token"].set("error", error);
+    EXPECT_TRUE(fails_with(log_in(), error));
+  }
+  ASSERT_EQ(requests_["/token"].size(), 3U);
+  EXPECT_TRUE(requests_["/token"].back().body.ends_with("&client_secret=s%3A%2B"));
 }
 
 TEST_F(OidcProviderTest, TheSecretGoesWhereTheProviderWantsIt) {

@@ -114,6 +114,15 @@ void Management::reconfigure(const config::Config& config) {
   api_->reconfigure(settings_of(config));
   http_.post([this, hosts = api_->settings().hosts] { hosts_ = hosts; });
   configure_sso(config.management.oidc);
+  record_sso_settings();
+}
+
+void Management::record_sso_settings() {
+  event_([this] {
+    node::SsoTokens& tokens = api_->context().control.access().accounts().sso_tokens();
+    const auto saved = sso_record_.change_to(sso_ ? sso_->settings().hash : "", tokens, net::read_clock());
+    if (!saved) log_.warning("Cannot record the settings of single sign-on: {}", saved.error().message);
+  });
 }
 
 void Management::configure_sso(const config::Oidc& keys) {
@@ -124,7 +133,7 @@ void Management::configure_sso(const config::Oidc& keys) {
   } else if (keys.on) {
     log_.error("Single sign-on is disabled: {}", settings.error().message);
   }
-  if (sso_) event_([&] { sso_->retire(next ? next->settings().hash : "", net::read_clock()); });
+  if (sso_) event_([&] { sso_->retire(); });
   sso_ = std::move(next);
   api_->set_single_sign_on(sso_.get());
   http_.post([this, offered = sso_ != nullptr] { pages_.offer_single_sign_on(offered); });
@@ -161,6 +170,7 @@ Result<void> Management::read_secret(const std::function<void(const std::string&
 
 Result<void> Management::start(const std::function<void(const std::string&)>& say, bool dashboard_asked) {
   if (auto read = read_secret(say); !read) return read;
+  record_sso_settings();
   for (HttpListener& entry_point : http_listeners_) {
     if (auto opened = open(entry_point); !opened) {
       if (!dashboard_asked && entry_point.id == "http:dashboard") {

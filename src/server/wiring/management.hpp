@@ -20,6 +20,7 @@
 #include "rest/server/api_server.hpp"
 #include "rest/server/feed.hpp"
 #include "server/sso/oidc_login.hpp"
+#include "server/sso/settings_record.hpp"
 #include "server/wiring/dashboard_pages.hpp"
 #include "server/wiring/history_file.hpp"
 #include "server/wiring/work_pool.hpp"
@@ -75,6 +76,7 @@ class Management {
   /// Reads the secret file, or creates it.
   Result<void> read_secret(const std::function<void(const std::string&)>& say);
   void configure_sso(const config::Oidc& keys);
+  void record_sso_settings();
   void add_http_listener(std::string_view name, const config::HttpListener& listener, bool tls);
   Result<void> open(HttpListener& entry_point);
   Result<void> read_certificates(HttpListener& entry_point);
@@ -98,6 +100,7 @@ class Management {
   std::unique_ptr<rest::ApiServer> api_;
   std::unique_ptr<rest::Feed> feed_;
   std::unique_ptr<OidcLogin> sso_;
+  SsoSettingsRecord sso_record_{config_.data_dir};
   boost::asio::steady_timer feed_timer_;
   std::unique_ptr<HistoryFile> history_file_;
   bool feeding_ = false;

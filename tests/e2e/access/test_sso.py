@@ -70,12 +70,14 @@ class Logins(OidcTest):
             roles.append(self.log_in()["role"])
         self.assertEqual(roles, ["viewer", "viewer", "administrator", "administrator"])
         self.assertIn("SSO_DENIED", self.callback("cancel").headers["Location"])
+        self.node.wait_text("access_denied 'not now'")
 
         token = self.log_in()["token"]
-        self.node.stop()
-        self.node.settings |= {PREFIX + "role_expr": "'viewer'", "dashboard.token_lifetime": "1s"}
-        self.node.start()
-        self.assertEqual(self.status_of(token), 401)
+        for enable in "false", "true":
+            self.node.stop()
+            self.node.settings |= {PREFIX + "enable": enable, "dashboard.token_lifetime": "1s"}
+            self.node.start()
+            self.assertEqual(self.status_of(token), 401)
         token = self.log_in()["token"]
         eventually_equal(lambda: self.status_of(token), 401, "the token expires")
 

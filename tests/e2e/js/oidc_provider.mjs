@@ -10,6 +10,7 @@ import Provider from "oidc-provider";
 const { secret, redirects, cert, key } = JSON.parse(process.argv[2]);
 const issuer = `${cert ? "https" : "http"}://127.0.0.2:9000`;
 const GROUPS = { ann: ["staff", "mqtt-admins"], vera: ["mqtt-viewers"], admin: ["mqtt-viewers"], nora: ["staff"] };
+const REFUSAL = { error: "access_denied", error_description: "not now" };
 const FORM = '<link rel="icon" href="data:,"><form><input name="user" aria-label="User"></form>';
 /** Codes, verifiers and tokens, which no log may contain. */
 const secrets = [];
@@ -44,7 +45,7 @@ let provider = withNewKey();
 
 async function interact(request, response, user) {
   if (!user) return response.setHeader("Content-Type", "text/html").end(FORM);
-  if (user === "cancel") return provider.interactionFinished(request, response, { error: "access_denied" });
+  if (user === "cancel") return provider.interactionFinished(request, response, REFUSAL);
   const accountId = `id-${user}`;
   const grant = new provider.Grant({ accountId, clientId: "meshmq" });
   grant.addOIDCScope("openid profile groups");
