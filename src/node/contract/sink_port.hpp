@@ -28,7 +28,7 @@ class SinkPort {
   /// This node runs a lane of the resource, or the resource has changed. Connects to the destination, and
   /// reports its state through Integration::set_connected() from now on.
   virtual void open(const rule::Resource& resource) = 0;
-  /// close() or open() will follow. Outstanding batches end as soon as the results of their running requests are known.
+  /// close() or open() will follow. Outstanding batches end once their running requests have ended.
   virtual void drain(const std::string& /*resource*/) {}
   virtual void close(const std::string& resource) = 0;
   /// Writes a batch of rule::Record. A lane has one outstanding at most. Integration::written() follows
