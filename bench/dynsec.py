@@ -27,12 +27,12 @@ CONTROL = b"$CONTROL/dynamic-security/v1"
 def document(count: int) -> dict[str, object]:
     salt = b"twelve bytes"
     password = base64.b64encode(hashlib.pbkdf2_hmac("sha512", b"pw", salt, 101)).decode()
-    login = {"password": password, "salt": base64.b64encode(salt).decode(), "iterations": 101}
+    login: dict[str, object] = {"password": password, "salt": base64.b64encode(salt).decode(), "iterations": 101}
     kinds = "publishClientSend", "publishClientReceive", "subscribePattern"
     # In descending order, which mosquitto inserts into its sorted lists in constant time.
     users = [(f"d{n:07}", "device") for n in reversed(range(count))] + [("admin", "admin")]
     return {
-        "clients": [{"username": name, "roles": [{"rolename": role}], **login} for name, role in users],
+        "clients": [dict(login, username=name, roles=[{"rolename": role}]) for name, role in users],
         "roles": [
             {"rolename": name, "acls": [{"acltype": kind, "topic": topic, "allow": True} for kind in kinds]}
             for name, topic in (("admin", "$CONTROL/#"), ("device", "devices/#"))

@@ -8,7 +8,7 @@ await run({
   async "shows and searches the entries"({ page, browser, hand, scene }) {
     await page.goto(scene.url);
     await hand.logIn("admin", scene.password);
-    await page.getByRole("link", { name: "ACL" }).click();
+    await page.getByRole("link", { name: "Authorization", exact: true }).click();
     await page.getByRole("tab", { name: "Dynamic security" }).click();
     await page.getByText("deny publishClientReceive room/secret").waitFor();
     await hand.row("bob").waitFor();
