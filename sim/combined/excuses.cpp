@@ -25,6 +25,12 @@ Span acceptance_of(const Ledger::Entry& entry) {
           std::max({entry.published_at, entry.last_sent_at, entry.acknowledged_at}) + relay_time};
 }
 
+/// A failure in this time routes a QoS 2 message again. Its retransmission is acknowledged at once, while the
+/// first attempt can wait for cluster.forward_ack_wait.
+Span routing_of(const Ledger::Entry& entry) {
+  return acceptance_of(entry).widened(0, entry.retransmitted ? 5_s : 0);
+}
+
 History::Test begins_in(Span when) {
   return [when](const Outage& outage) { return when.contains(outage.span.begin); };
 }
@@ -74,6 +80,9 @@ Micros Excuses::last_copy(const Delivery& delivery) const {
 const SessionHistory::Stay* Excuses::queued_at_once(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   if (entry.retransmitted || broker::is_lane(delivery.session)) return nullptr;
+  // If it is dropped from the queue, a buffered copy takes its place.
+  const bool droppable = delivery.small_queue || entry.publication.expiry_s != mqtt::no_message_expiry;
+  if (droppable && !trails_.of(delivery.message).bufferings.empty()) return nullptr;
   for (const SessionHistory::Stay& stay : history_.session(delivery.session).stays) {
     const auto is_there_until = [&](Micros committed) {
       const Span when{entry.published_at, std::min(committed, delivery.at)};
@@ -215,7 +224,7 @@ bool Excuses::buffers_are_not_merged(const Delivery& delivery) const {
 bool Excuses::group_was_disturbed(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Trail& trail = trails_.of(delivery.message);
-  const Span whole{entry.published_at, std::max(delivery.at, acceptance_of(entry).end)};
+  const Span whole{entry.published_at, std::max(delivery.at, routing_of(entry).end)};
   // The ledger does not know where a bridge or the timer of a delay has routed it.
   if (entry.sent_to.empty() &&
       history_.any(unreachable, whole.widened(0, commit_time), begins_in(whole.widened(0, commit_time))))
@@ -258,10 +267,10 @@ bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
 bool Excuses::took_two_paths(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Span accepted = acceptance_of(entry);
-  const auto relays = [&](Span move) { return move.widened(0, forwarding_time).overlaps(accepted); };
+  const auto relays = [&](Span move) { return move.widened(0, 5_s).overlaps(accepted); };
   if (entry.retransmitted || std::ranges::any_of(history_.session(delivery.session).moves, relays))
     return true;
-  const auto routes_again = [&](const std::string& node) { return was_interrupted(node, accepted); };
+  const auto routes_again = [&](const std::string& node) { return was_interrupted(node, routing_of(entry)); };
   const auto is_replayed = [&](const Trail::Buffering& buffering) {
     return history_.session(delivery.session).was_on(buffering.target, {0, buffering.span.end});
   };
