@@ -1,5 +1,7 @@
 #include "sim/combined/combined.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "sim/combined/audit.hpp"
@@ -107,9 +109,9 @@ void Combined::probe_recovery() {
 void Combined::note_evidence() {
   note("outages:" + describe_outages(history_));
   for (const Client& client : clients_)
-    note("session " + client.device->id() + ":" + describe(history_.session(client.device->id())));
+    note(fmt::format("session {}:{}", client.device->id(), describe(history_.session(client.device->id()))));
   for (MessageId message = 0; message < ledger_.entries().size(); ++message)
-    note("trail " + std::to_string(message) + ":" + describe(trails_.of(message)));
+    note(fmt::format("trail {}:{}", message, describe(trails_.of(message))));
 }
 
 Outcome Combined::run(const std::function<void(Combined&)>& script) {

@@ -70,6 +70,13 @@ bool Excuses::was_interrupted(const std::string& node, Span when) const {
 }
 
 Micros Excuses::last_copy(const Delivery& delivery) const {
+  // The session keeps a message whose PUBREC it has missed.
+  const Span unconfirmed{delivery.at, delivery.at + commit_time};
+  const auto cuts_off = [&](const Outage& outage) {
+    return unconfirmed.contains(outage.span.begin) &&
+           history_.session(delivery.session).was_on(outage.node, unconfirmed);
+  };
+  if (history_.any(Outage::down, unconfirmed, cuts_off)) return Span::open;
   Micros last = delivery.at;
   const Trail& trail = trails_.of(delivery.message);
   for (const Trail::Hop& hop : trail.hops) last = std::max(last, hop.span.begin);
@@ -354,7 +361,9 @@ Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const 
     const auto is_elsewhere = [&](const SessionHistory::Stay& visit) {
       return visit.node != stay->node && visit.span.overlaps(when);
     };
-    if (stay->span.contains(delivery.at) && std::ranges::none_of(session.visits, is_elsewhere)) return {};
+    // The subscription can be that of the other session, if the client has used both.
+    if (stay->span.contains(delivery.at) && std::ranges::none_of(session.visits, is_elsewhere))
+      return plan_.resubscribing && had_two_sessions(delivery.session, when, true) ? two_sessions : "";
     return had_two_sessions(delivery.session, when, false) ? two_sessions : of_sessions(delivery, when);
   }
   const bool switched = entry.sent_to.size() > 1 || entry.sent_to != ledger_.entries()[later].sent_to;
