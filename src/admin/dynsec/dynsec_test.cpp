@@ -161,6 +161,7 @@ TEST_F(DynsecTest, AConcurrentChangeOfRolesUndoesNoRevocation) {
     copy_rows(table_, other.table);
     other.table.put(Kind::client, name, {.password_hash = "old", .roles = {{"admin"}, {"more"}}}, now_);
   }
+  ++now_.wall;
   for (const char* name : {"deleted", "successor"}) table_.erase(Kind::client, name, now_);
   for (const char* name : {"changed", "successor"}) table_.put(Kind::client, name, revoked, now_);
   copy_rows(other.table, table_);
@@ -171,6 +172,30 @@ TEST_F(DynsecTest, AConcurrentChangeOfRolesUndoesNoRevocation) {
     EXPECT_TRUE(one->find(Kind::client, "changed")
                     ->grants_the_same({.password_hash = "new", .disabled = true, .roles = {{"more"}}}));
   }
+}
+
+TEST_F(DynsecTest, ConcurrentChangesOfAclsMerge) {
+  const Acl removed{AclType::send, "removed", 0, true};
+  const Acl added{AclType::send, "added", 0, true};
+  CutOffNode other;
+  table_.put(Kind::role, "r", {.acls = {removed}}, now_);
+  copy_rows(table_, other.table);
+  table_.put(Kind::role, "r", {}, now_);
+  other.table.put(Kind::role, "r", {.acls = {removed, added}}, now_);
+  copy_rows(other.table, table_);
+  EXPECT_EQ(directory_.find(Kind::role, "r")->acls, std::vector{added});
+}
+
+TEST_F(DynsecTest, ALaterRevocationAppliesToAClientThatWasCreatedTwice) {
+  CutOffNode other;
+  table_.put(Kind::client, "ann", {.password_hash = "one"}, now_);
+  other.table.put(Kind::client, "ann", {.password_hash = "two"}, now_);
+  ++now_.wall;
+  table_.put(Kind::client, "ann", {.password_hash = "one", .disabled = true}, now_);
+  other.table.put(Kind::client, "ann", {.password_hash = "new"}, now_);
+  copy_rows(other.table, table_);
+  EXPECT_TRUE(
+      directory_.find(Kind::client, "ann")->grants_the_same({.password_hash = "new", .disabled = true}));
 }
 
 TEST_F(DynsecTest, ALargeChangeReplacesTheRowsOfEarlierOnes) {

@@ -1,18 +1,24 @@
 #pragma once
 // An entity as properties that can change independently of each other.
 
-#include <map>
 #include <string>
+#include <vector>
 
 #include "node/dynsec/entity.hpp"
 
 namespace meshmq::node::dynsec {
 
-/// Each value is an encoded entity that has only this property. Every link is a property of its own.
-using Properties = std::map<std::string, std::string>;
+/// Every link and every ACL is a property of its own.
+struct Property {
+  std::string name;
+  std::string value;  ///< an encoded entity that has only this property; empty: it was removed
+};
+using Properties = std::vector<Property>;
 
-Properties properties_of(const Entity& entity);
-/// An unreadable or unknown property disables the entity.
-Entity entity_of(const Properties& properties);
+/// The properties that differ. They do not express a new order of ACLs.
+Properties changes_between(const Entity& before, const Entity& after);
+/// Of ACLs with equal priorities, changed ones come last. An unreadable or unknown property disables the
+/// entity.
+Entity with_changes(const Entity& base, const Properties& changes);
 
 }  // namespace meshmq::node::dynsec

@@ -1,9 +1,10 @@
 #include "node/dynsec/table.hpp"
 
+#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "base/bytes.hpp"
-#include "base/hash.hpp"
 #include "node/dynsec/properties.hpp"
 
 namespace meshmq::node::dynsec {
@@ -29,30 +30,60 @@ std::string seed_prefix(std::uint64_t seed) {
   return prefix;
 }
 
-/// The row with which the entity was created; nullptr if it does not exist.
-const std::string* base_of(const LwwRows& rows, std::uint64_t seed, std::string_view id) {
-  const std::string* value = rows.find(edited_row + std::string(id));
-  if (value == nullptr) value = rows.find(seed_prefix(seed).append(id));
-  return value == nullptr || *value == deleted_value ? nullptr : value;
-}
-
-/// It names the base, so that a late change to a deleted client does not apply to its successor.
-std::string property_prefix(std::string_view id, std::string_view base) {
+std::string property_prefix(std::string_view id) {
   std::string prefix(1, property_row);
   ByteWriter(prefix).bytes32(id);
-  ByteWriter(prefix).u64(hash_bytes(base));
   return prefix;
 }
 
-/// A removed link needs more than a tombstone only if the base has it.
-Properties changed_properties(const Entity& base, const Entity& before, const Entity& after) {
-  const Properties original = properties_of(base);
-  Properties changes = properties_of(after);
-  for (const auto& [name, value] : properties_of(before)) {
-    const auto [change, is_removed] = changes.emplace(name, original.contains(name) ? deleted_value : "");
-    if (!is_removed && change->second == value) changes.erase(change);
+std::string versioned(std::uint64_t version, std::string_view value) {
+  std::string bytes;
+  ByteWriter(bytes).u64(version);
+  return bytes.append(value);
+}
+
+/// An entity as it was written whole, and the changes since then.
+struct StoredEntity {
+  std::optional<std::string_view> base{};  ///< nothing: it does not exist
+  Properties changes{};                    ///< oldest first
+  std::uint64_t version = 0;               ///< the highest of its rows
+
+  /// Follows the wall clock, which orders the commands of nodes that have not heard of each other.
+  std::uint64_t next_version(Now now) {
+    return version = std::max(version + 1, static_cast<std::uint64_t>(now.wall) * 1000);
   }
-  return changes;
+};
+
+/// A change that is older than the base was meant for an earlier entity of the same name.
+StoredEntity read_stored(const LwwRows& rows, std::uint64_t seed, std::string_view id) {
+  StoredEntity stored;
+  const std::string* edited = rows.find(edited_row + std::string(id));
+  if (edited == nullptr) {
+    if (const std::string* seeded = rows.find(seed_prefix(seed).append(id))) stored.base = *seeded;
+  } else if (ByteReader r(*edited); *edited != deleted_value) {
+    stored.version = r.u64();
+    stored.base = r.rest();
+  }
+  const std::string prefix = property_prefix(id);
+  std::multimap<std::uint64_t, Property> later;
+  for (const auto& [key, value] : all_rows(rows.scan(prefix))) {
+    ByteReader r(value);
+    if (const std::uint64_t version = r.u64(); version > stored.version)
+      later.emplace(version, Property{std::string(key.substr(prefix.size())), std::string(r.rest())});
+  }
+  for (auto& [version, change] : later) {
+    stored.version = version;
+    stored.changes.push_back(std::move(change));
+  }
+  return stored;
+}
+
+/// Several ACLs must change in one row, because their role could allow too much in between.
+bool fit_rows(const Properties& changes, const Entity& before, const Entity& after) {
+  const auto is_acl = [](const Property& one) { return one.name.starts_with('a'); };
+  const auto fits_key = [](const Property& one) { return one.name.size() <= 2 * name_bytes_max; };
+  return std::ranges::count_if(changes, is_acl) <= 1 && std::ranges::all_of(changes, fits_key) &&
+         with_changes(before, changes).acls == Entity::decode(after.encode()).acls;
 }
 
 }  // namespace
@@ -67,13 +98,16 @@ void Table::put(Kind kind, std::string_view name, const Entity& entity, Now now)
   // Each row makes every node decode the entity again.
   constexpr std::size_t changes_max = 256;
   const std::string id = id_of(kind, name);
-  const std::string* base = base_of(rows_, seed_, id);
-  if (base == nullptr || kind == Kind::setting) return edit(id, entity.encode(), now);
-  const Properties changes = changed_properties(Entity::decode(*base), *directory_.find(kind, name), entity);
-  if (changes.size() > changes_max) return edit(id, entity.encode(), now);
-  const std::string prefix = property_prefix(id, *base);
+  StoredEntity stored = read_stored(rows_, seed_, id);
+  const auto replace = [&] { edit(id, versioned(stored.next_version(now), entity.encode()), now); };
+  if (!stored.base || kind == Kind::setting) return replace();
+  const Entity& before = *directory_.find(kind, name);
+  const Properties changes = changes_between(before, entity);
+  if (stored.changes.size() + changes.size() > changes_max || !fit_rows(changes, before, entity))
+    return replace();
   if (!has_reached(Stage::edited)) mark(Stage::edited, seed_, now);
-  for (const auto& [property, value] : changes) write_(prefix + property, value, now);
+  for (const Property& change : changes)
+    write_(property_prefix(id) + change.name, versioned(stored.next_version(now), change.value), now);
 }
 
 void Table::erase(Kind kind, std::string_view name, Now now) {
@@ -84,9 +118,7 @@ void Table::erase(Kind kind, std::string_view name, Now now) {
 void Table::edit(const std::string& id, std::string_view value, Now now) {
   if (!has_reached(Stage::edited)) mark(Stage::edited, seed_, now);
   write_(edited_row + id, value, now);
-  std::string of_any_base = property_prefix(id, "");
-  of_any_base.resize(of_any_base.size() - sizeof(std::uint64_t));
-  for (const auto& [key, unused] : all_rows(rows_.scan(of_any_base))) write_(key, "", now);
+  for (const auto& [key, unused] : all_rows(rows_.scan(property_prefix(id)))) write_(key, "", now);
 }
 
 bool Table::has_reached(Stage stage) const {
@@ -140,15 +172,9 @@ void Table::choose_seed() {
 void Table::refresh(std::string_view id) {
   const auto kind = static_cast<Kind>(id.empty() ? '\0' : id.front());
   if (kind != Kind::client && kind != Kind::group && kind != Kind::role && kind != Kind::setting) return;
-  const std::string* base = base_of(rows_, seed_, id);
-  if (base == nullptr) return directory_.set(kind, id.substr(1), std::nullopt);
-  const std::string prefix = property_prefix(id, *base);
-  const auto changes = all_rows(rows_.scan(prefix));
-  if (changes.empty()) return directory_.set(kind, id.substr(1), Entity::decode(*base));
-  Properties properties = properties_of(Entity::decode(*base));
-  for (const auto& [key, value] : changes) properties[std::string(key.substr(prefix.size()))] = value;
-  std::erase_if(properties, [](const auto& property) { return property.second == deleted_value; });
-  directory_.set(kind, id.substr(1), entity_of(properties));
+  const StoredEntity stored = read_stored(rows_, seed_, id);
+  if (!stored.base) return directory_.set(kind, id.substr(1), std::nullopt);
+  directory_.set(kind, id.substr(1), with_changes(Entity::decode(*stored.base), stored.changes));
 }
 
 }  // namespace meshmq::node::dynsec
