@@ -236,8 +236,11 @@ void OutgoingMoves::handle(SessionRelay& m) {
 
 void OutgoingMoves::handle(const std::string& node, const wire::Adopted& f, Now now) {
   const auto it = export_of({node, f.request});
-  if (it == exports_.end() || it->second.phase != Phase::sent) return;
+  if (it == exports_.end()) return;
   Export& out = it->second;
+  // After a time-out, wire::CaughtUp may have come before the import, and the commit would never follow.
+  const bool timed_out = out.awaits_commit && out.flush_barrier == 0;
+  if (out.phase != Phase::sent && !timed_out) return;
   out.phase = Phase::adopted;
   out.since = now.mono;
   unflushed_.emplace_back(context_.ports.request_flush_barrier(), out.to);
