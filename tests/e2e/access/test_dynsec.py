@@ -6,6 +6,7 @@ from harness import SceneTest, eventually, eventually_equal, main, wait_running
 from mqtt_client import Message
 from rest_api import Api
 from support.dynsec import CONTROL, PATTERN, RECEIVE, Admin, acl, command, settings, write_file
+from support.hook_servers import HookTest
 from support.live_access import login_code, may_publish
 from support.manual_pages import Machine
 
@@ -92,6 +93,25 @@ class Cluster(DynsecTest):
         state = [command(name, verbose=True) for name in names]
         self.assertEqual(Admin(other.open("admin", 5)).ask(*state), self.admin.ask(*state))
         self.assertEqual(login_code(other, "cy", "c"), 0)
+
+
+class Observers(HookTest):
+    def test_commands_reach_no_hook_trace_or_queue(self):
+        server = self.server("message.publish").start()
+        node = self.node(server, settings(write_file(self.scene.directory / "dynamic-security.json")))
+        node.ctl("queues", "create", "commands", CONTROL)
+        node.ctl("trace", "start", "client", "admin", "by-client")
+        node.ctl("trace", "start", "topic", "$CONTROL/#", "by-topic")
+        admin = Admin(node.open("admin", 5))
+        admin.do("createClient", username="cy", password=SECRET)
+        admin.client.publish("ordinary", "x", 1)
+        topics = [call["message"]["topic"] for call in server.wait_for("OnMessagePublish")]
+        self.assertEqual(set(topics) - {CONTROL + "/response"}, {"ordinary"})
+        self.assertIn("messages=0,", node.ctl("queues", "list").out)
+        node.stop()
+        traces = "".join(path.read_text() for path in node.directory.rglob("by-*.log"))
+        self.assertIn("ordinary: PUBLISH received", traces)
+        self.assertNotIn(f"{CONTROL}: PUBLISH", traces)
 
 
 class Commands(DynsecTest):
