@@ -481,11 +481,9 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
   const replica_wire::Report* primary = replica_reports_.primary_of(replica);
   if (primary != nullptr &&
       (replica.included_by == primary->incarnation || primary->start.includes(replica.position))) {
-    if (std::exchange(replica.included_by, primary->incarnation) != primary->incarnation) {
-      // The primary continues from its last batch, which was not committed and may be missing here.
-      replica.exact = replica.exact && primary->start == replica.position;
+    // It stays exact: the primary commits the batches that are missing here only in a new term.
+    if (std::exchange(replica.included_by, primary->incarnation) != primary->incarnation)
       context_.changed = true;
-    }
     // A node that is about to stop keeps the last replica of a journal: see HeldBackReplicas.
     const bool departs = !moves_.accepts_offers() && !moves_.suspended();
     const bool is_last = departs && !replica_reports_.any_replica([&](const ReplicaInfo& other) {
