@@ -48,6 +48,7 @@ constexpr MetricHelp counter_texts[] = {
      "Deliveries dropped because they exceeded the client's Maximum Packet Size"},
     {"memory.refused", "Connections, subscriptions and publishes rejected above node.memory_mark"},
     {"session_store.refused", "Publishes rejected because the session store was full"},
+    {"session_store.unshared", "Messages read from disk while a worker's table of shared ones was full"},
     {"messages.acked", "QoS 1 and 2 deliveries acknowledged by subscribers"},
     {"messages.delayed", "Messages accepted for delayed publishing"},
     {"messages.delivered", "Messages delivered to subscribers, counted once per subscriber"},
