@@ -143,7 +143,7 @@ void add_acl_copy(Context& context, ConfigValues& values) {
 }
 
 /// Returns the keys that it has added. Without them, the new groups would wait for a restart.
-std::set<std::string> enable_new_groups(Context& context, ConfigValues& values) {
+std::set<std::string> enable_new_groups(Context& context, ConfigValues& values, bool live) {
   std::set<std::string> switches;
   for (const auto& [key, value] : values) {
     if (!value.empty() && is_switchable_group(setting_group(key)))
@@ -152,8 +152,10 @@ std::set<std::string> enable_new_groups(Context& context, ConfigValues& values) 
   if (switches.empty() || !context.control.access().members_without_live_access().empty()) return {};
   for (const auto& [key, value] : values) switches.erase(key);
   for (const ConfigEntry& entry : context.configuration->entries()) {
-    if (!context.configuration->value_of(entry.key).empty())
-      switches.erase(setting_group(entry.key) + ".enable");
+    const std::string key = setting_group(entry.key) + ".enable";
+    // To a member that is just joining, the cluster's groups are new too.
+    if (live && context.control.shared_settings().value(key) == "true") continue;
+    if (!context.configuration->value_of(entry.key).empty()) switches.erase(key);
   }
   for (const std::string& key : switches) values.emplace_back(key, "true");
   return switches;
@@ -185,7 +187,7 @@ void change_on_members(Context& context, ConfigValues values, ClusterOptions opt
 
 void change_cluster_config(Context& context, ConfigValues values, ClusterOptions options, Now now,
                            const ConfigChanged& done) {
-  const std::set<std::string> added = enable_new_groups(context, values);
+  const std::set<std::string> added = enable_new_groups(context, values, options.live);
   change_on_members(
       context, std::move(values), options, now, [added, done](std::vector<ConfigChange> changes) {
         if (!any_refused(changes))
