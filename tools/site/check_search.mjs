@@ -17,7 +17,7 @@ const QUESTIONS = [
   ["enable tls", "secure/tls", "listener.ssl.external"],
   ["which ports to open in the firewall", "deploy/ports", "1883"],
   ["messages lost while offline", "operate/troubleshooting", "persistent"],
-  ["report a bug", "operate/troubleshooting", "conf show"],
+  ["report a bug", "operate/troubleshooting", "support-bundle"],
 ];
 const SETUP = 0;
 const QUERY = 2;
