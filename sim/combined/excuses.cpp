@@ -310,7 +310,7 @@ Excuse Excuses::of_sessions(const Delivery& delivery, Span when) const {
   if (const Excuse excuse = for_undone_change(delivery.session, when); !excuse.empty()) return excuse;
   // The publisher's session matters only for what it sends again.
   if (!entry.retransmitted) return {};
-  // Its second session routes the first transmission, even if the client never connects to it.
+  // The publisher's second session routes the first transmission, even if it is never used.
   const Span sending{entry.published_at, entry.last_sent_at};
   if (had_two_sessions(entry.publication.publisher, sending, false)) return two_sessions;
   return for_undone_change(entry.publication.publisher, sending);
@@ -356,7 +356,7 @@ Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const 
     return "published before the subscription";
   if (may_return_after_drop(delivery)) return "an evicted or expired message returns";
   if (const SessionHistory::Stay* stay = queued_at_once(delivery)) {
-    // Its place in that queue is fixed, so only another session can deliver a later message first.
+    // The message's place in that queue is fixed, so only another session can deliver a later one first.
     const SessionHistory& session = history_.session(delivery.session);
     const auto is_elsewhere = [&](const SessionHistory::Stay& visit) {
       return visit.node != stay->node && visit.span.overlaps(when);

@@ -18,7 +18,7 @@ class Command {
   Command(const Command&) = delete;
   Command& operator=(const Command&) = delete;
 
-  /// True: it has finished.
+  /// Returns true once the command has finished.
   bool advance(Budget& budget, Now now);
 
   const std::string& name() const { return name_; }
@@ -28,7 +28,7 @@ class Command {
   bool has_unenforced_rules() const { return has_unenforced_rules_; }
   /// The members of its response.
   Members response() const;
-  /// Its known members, without the password.
+  /// The request's known members, without the password.
   std::string audit_detail() const;
 
  private:

@@ -19,7 +19,7 @@ class CommandQueue {
   /// Of the messages that wait, and of the responses that wait.
   static constexpr std::size_t held_bytes_max = 64 << 20;
 
-  /// It must outlive the last event of `context`.
+  /// The queue must outlive the last event of `context`.
   CommandQueue(Context& context, Logger log);
   CommandQueue(const CommandQueue&) = delete;
   CommandQueue& operator=(const CommandQueue&) = delete;

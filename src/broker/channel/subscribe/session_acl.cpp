@@ -26,7 +26,7 @@ class AclDeliveryFilter final : public DeliveryFilter {
   ClientAclPtr acl_;
 };
 
-/// The same for AclAction::receive, in addition to the check of SUBSCRIBE.
+/// Checks AclAction::receive for each delivery, in addition to the check of SUBSCRIBE.
 class ReceiveFilter final : public DeliveryFilter {
  public:
   ReceiveFilter(World& world, Channel& channel, std::unique_ptr<DeliveryFilter> next)
