@@ -65,9 +65,10 @@ struct Worker::Parts {
           "management.publish_sender = http_api");
   }
 
-  bool wills_have_arrived() {
-    return routing.links().settled() && hooks.settled() &&
-           (!broker.publishing().has_unsettled_records() || broker.journal().stuck());
+  /// Disconnecting the clients publishes their wills, and returns their unsent messages to shared groups.
+  bool disconnections_are_settled() {
+    const bool awaits_commit = broker.publishing().has_unsettled_records() || routing.sends_group_hints();
+    return routing.links().settled() && hooks.settled() && (!awaits_commit || broker.journal().stuck());
   }
 
   Config config;
@@ -185,7 +186,7 @@ void Worker::end_of_turn(Now now) {
   parts_->sessions.end_of_turn(now);
   parts_->preparation.end_of_turn();
   parts_->hooks.end_of_turn();
-  if (parts_->sessions.owes_goodbye() && parts_->wills_have_arrived()) parts_->sessions.say_goodbye();
+  if (parts_->sessions.owes_goodbye() && parts_->disconnections_are_settled()) parts_->sessions.say_goodbye();
 }
 
 void Worker::tick(Now now) {

@@ -85,6 +85,9 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void tick();
   std::string_view check() const { return handoff_.check(); }
 
+  /// Such a message is on disk twice, as a hint and in a member's queue, until that queue is committed.
+  bool sends_group_hints() { return shared_.hints().is_sending(); }
+
   ForwardLinks& links() { return links_; }
   WorkerQueues& queues() { return queues_; }
   /// Adds what routing and forwarding have discarded.
