@@ -12,6 +12,8 @@ constexpr Micros commit_time = 400_ms;
 constexpr Micros relay_time = 300_ms;
 /// And for this time, other nodes may still route to the former node.
 constexpr Micros forwarding_time = 1_s;
+/// The former node relays such stragglers for this time.
+constexpr Micros tail_time = 5_s;
 /// A write that a full disk has refused is repeated after this time.
 constexpr Micros write_retry_time = 1_s;
 /// A member keeps the row of a message for this time after giving it back to its group.
@@ -98,7 +100,10 @@ const SessionHistory::Stay* Excuses::queued_at_once(const Delivery& delivery) co
              when.end - when.begin < relay_time && !history_.any(Outage::down, when, is_of_node);
     };
     const auto leads_there = [&](const Trail::Hop& hop) {
-      return hop.to == stay.node && hop.group.empty() && is_there_until(hop.span.end);
+      // A relayed copy can be delivered long before a slow link has carried this one.
+      const bool is_stuck =
+          hop.span.end - delivery.at > forwarding_time && history_.any(Outage::slow_link, hop.span);
+      return hop.to == stay.node && hop.group.empty() && !is_stuck && is_there_until(hop.span.end);
     };
     if (entry.sent_to.contains(stay.node)
             ? is_there_until(entry.acknowledged_at)
@@ -263,18 +268,33 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
 bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Micros due = entry.published_at + (plan_.clocks ? 0 : entry.publication.delay_s * 1_s);
-  return history_.any(
-      unreachable | Outage::disk_full, {due, delivery.at + commit_time}, [&](const Outage& outage) {
-        // A node that was down before the message came has no part in it.
-        return (outage.kind & Outage::down) == 0 || outage.span.begin + 5_s > entry.published_at;
-      });
+  const auto takes_part = [&](const Outage& outage) {
+    // A node that was down before the message came has no part in it.
+    return (outage.kind & Outage::down) == 0 || outage.span.begin + 5_s > entry.published_at;
+  };
+  // No other node publishes it while the one that accepted it is healthy. For a bridge, that can be any node.
+  const auto is_of_owner = [&](const Outage& outage) {
+    return entry.sent_to.empty() || entry.sent_to.contains(outage.node) ||
+           entry.sent_to.contains(outage.peer);
+  };
+  const unsigned failures = unreachable | Outage::disk_full;
+  return history_.any(failures, {due, delivery.at + commit_time}, takes_part) &&
+         history_.any(failures, {due}, is_of_owner);
 }
 
 /// Only its ID identifies such a message. One that was simply buffered has a number in its outbox.
 bool Excuses::took_two_paths(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Span accepted = acceptance_of(entry);
-  const auto relays = [&](Span move) { return move.widened(0, 5_s).overlaps(accepted); };
+  const auto relays = [&](Span move) {
+    const Span tail = move.widened(0, tail_time);
+    // The former owner goes on relaying while some node cannot reach the new one.
+    const auto prolongs = [&](const Outage& cut) {
+      return cut.span.widened(0, tail_time).overlaps(accepted);
+    };
+    return tail.overlaps(accepted) ||
+           (move.begin < accepted.end && history_.any(Outage::partition, tail, prolongs));
+  };
   if (entry.retransmitted || std::ranges::any_of(history_.session(delivery.session).moves, relays))
     return true;
   const auto routes_again = [&](const std::string& node) { return was_interrupted(node, routing_of(entry)); };
@@ -284,7 +304,8 @@ bool Excuses::took_two_paths(const Delivery& delivery) const {
   if (std::ranges::none_of(entry.sent_to, routes_again) &&
       std::ranges::none_of(trails_.of(delivery.message).bufferings, is_replayed))
     return false;
-  return history_.any(unreachable | Outage::slow_link, accepted.widened(1_s, 0), [&](const Outage& cause) {
+  const unsigned delays = unreachable | Outage::slow_link | Outage::disk_full;
+  return history_.any(delays, accepted.widened(1_s, 0), [&](const Outage& cause) {
     const auto is_another = [&](const Outage& other) { return &other != &cause; };
     // A message for a session that runs elsewhere is both sent and buffered.
     const bool only_buffered =
@@ -300,9 +321,16 @@ bool Excuses::may_return_after_drop(const Delivery& delivery) const {
   if (expires && plan_.clocks && took_two_paths(delivery)) return true;
   const Span when = transit(delivery);
   const bool droppable = delivery.small_queue || (expires && (plan_.clocks || when.end - when.begin > 1_s));
-  return droppable && history_.any(Outage::down | Outage::disk_stall, when, [&](const Outage& outage) {
-    return history_.session(delivery.session).was_on(outage.node, when);
-  });
+  const SessionHistory& session = history_.session(delivery.session);
+  const auto is_of_session = [&](const Outage& outage) { return session.was_on(outage.node, when); };
+  const auto follows_session = [&](const Trail::Buffering& buffering) {
+    const auto has_left = [&](const SessionHistory::Stay& stay) {
+      return stay.node == buffering.target && when.contains(stay.span.end);
+    };
+    return buffering.span.contains(delivery.at) && std::ranges::any_of(session.stays, has_left);
+  };
+  return droppable && (history_.any(Outage::down | Outage::disk_stall, when, is_of_session) ||
+                       std::ranges::any_of(trails_.of(delivery.message).bufferings, follows_session));
 }
 
 Excuse Excuses::of_sessions(const Delivery& delivery, Span when) const {
