@@ -30,4 +30,31 @@ void lose_power_during_move(Combined& run) {
   run.wait(13_s);
 }
 
+void crash_after_move_behind_silent_link(Combined& run) {
+  const std::vector<std::string>& nodes = run.nodes();
+  run.keep_connections();
+  for (const std::size_t client : {0, 1}) run.visit(client, nodes[0], client == 0);
+  for (const std::size_t client : {2, 3}) run.visit(client, nodes[2], true);
+  run.wait(6_s + run.up_to(100_ms));
+  run.partition(nodes[1], nodes[2], 16_s);
+  run.visit(0, nodes[1], true);
+  // The CONNACK for a session without subscriptions is the first to time out, which ends the other waits too.
+  run.visit(1, nodes[1], false);
+  run.wait(1_s + run.up_to(150_ms));
+  run.crash(nodes[1]);
+  run.wait(4_s);
+  run.start(nodes[1]);
+}
+
+void stop_during_resumption(Combined& run) {
+  const std::string node = run.nodes()[0];
+  run.take_offline(0, 30_s);
+  run.wait(5_s);
+  run.disk(node).set_delay(60_ms);
+  run.visit(0, node, true);
+  run.wait(run.up_to(200_ms));
+  run.stop(node, [&run, node] { run.start(node); });
+  run.wait(3_s);
+}
+
 }  // namespace meshmq::sim

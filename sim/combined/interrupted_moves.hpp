@@ -9,5 +9,9 @@ namespace meshmq::sim {
 void stop_before_request_arrives(Combined& run);
 /// The former owner takes the session back, while its client has long been waiting on the third node.
 void lose_power_during_move(Combined& run);
+/// The new owner stops waiting for a node behind a silent link, completes the move, and crashes at once.
+void crash_after_move_behind_silent_link(Combined& run);
+/// A group's member has resumed a long queue, whose unsent messages go back to the group when the node stops.
+void stop_during_resumption(Combined& run);
 
 }  // namespace meshmq::sim

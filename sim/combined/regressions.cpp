@@ -457,6 +457,10 @@ void buffer_many(Combined& run) {
 std::vector<Regression> maintenance_regressions() {
   return {
       {"power_loss_during_move", {{"qos2"}, "losses", 3, 2}, lose_power_during_move},
+      {"crash_after_silent_move",
+       {{"exclusive", "transient"}, "crashes", 3, 0},
+       crash_after_move_behind_silent_link},
+      {"stop_during_resumption", {{"exclusive", "qos2"}, "crashes", 1}, stop_during_resumption},
       {"ids_after_removal", {{"qos2"}, "losses", 3}, outlast_removal},
       {"new_identifier_after_move", {{"resubscribe", "qos2"}, "none", 3}, keep_moving},
       {"long_buffer_at_failover", {{"few_ids"}, "losses", 3, 1}, buffer_many<true>},

@@ -1,5 +1,6 @@
 #include "node/replication/partial_partitions.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace meshmq::node {
@@ -49,10 +50,31 @@ void PartialPartitions::heard_from(const std::string& node) {
   if (const auto it = partitions_.find(node); it != partitions_.end()) it->second.witness = node;
 }
 
+/// A witness that has lost the node itself also stops reporting, and may then meet the node's next process.
+bool PartialPartitions::has_lost_witness(const std::string& node, const Partition& partition) const {
+  if (partition.witness.empty()) return false;
+  const cluster::Cluster& cluster = context_.cluster;
+  return !cluster.running(partition.witness) ||
+         (partition.witness != node && !partition.reported && !cluster.seen_by_all(node));
+}
+
+bool PartialPartitions::needs_review() const {
+  // A move can end once this node has stopped waiting for a peer. Its report must leave first, because the
+  // former owner stops relaying if this node then fails.
+  const auto is_unreported = [this](const std::string& node) {
+    return !known_.contains({context_.config.name, node});
+  };
+  const auto is_unwitnessed = [this](const auto& item) { return has_lost_witness(item.first, item.second); };
+  return replica_reports_.any_durable() &&
+         (std::ranges::any_of(context_.cluster.replicator().late_peers(), is_unreported) ||
+          std::ranges::any_of(partitions_, is_unwitnessed));
+}
+
 void PartialPartitions::review(Now now) {
   if (!replica_reports_.any_durable()) return;
   const std::string& self = context_.config.name;
   BrokenLinks broken_links = own_broken(now);
+  for (auto& [node, partition] : partitions_) partition.reported = false;
   for (const auto& [reporter, report] : replica_reports_.reports()) {
     for (const auto& link : report.broken_links) {
       if (link.first == reporter && reporter != self) broken_links.insert(link);
@@ -60,11 +82,11 @@ void PartialPartitions::review(Now now) {
       const replica_wire::Report* direct = replica_reports_.report_of(link.first);
       if (link.second == self && reporter != self &&
           (direct == nullptr || !direct->broken_links.contains(link)))
-        partitions_[link.first] = {now.mono + echo_wait, reporter};
+        partitions_[link.first] = {now.mono + echo_wait, reporter, true};
     }
   }
   for (auto& [node, partition] : partitions_) {
-    if (!context_.cluster.running(partition.witness)) partition.witness.clear();
+    if (has_lost_witness(node, partition)) partition.witness.clear();
   }
   std::erase_if(partitions_, [&](const auto& item) { return has_ended(item.first, item.second, now); });
   if (broken_links != known_) context_.changed = true;

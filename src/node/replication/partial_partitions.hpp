@@ -25,6 +25,8 @@ class PartialPartitions {
 
   /// A report of that node has arrived.
   void heard_from(const std::string& node);
+  /// Something has changed that cannot wait for the next tick.
+  bool needs_review() const;
   void review(Now now);
   /// This node's broken links, and those that its peers report as their own.
   const BrokenLinks& known() const { return known_; }
@@ -36,10 +38,12 @@ class PartialPartitions {
     TimePoint until{};
     /// The running node whose reports would show it if the link were still broken; empty: there is none.
     std::string witness;
+    bool reported = false;  ///< some node still reports the link as broken
   };
 
   BrokenLinks own_broken(Now now);
   bool may_fail_over(const std::string& node) const;
+  bool has_lost_witness(const std::string& node, const Partition& partition) const;
   bool has_ended(const std::string& node, const Partition& partition, Now now) const;
 
   ReplicationContext& context_;

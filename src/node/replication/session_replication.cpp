@@ -403,7 +403,7 @@ void SessionReplication::write_rows(Now now) {
   promotion_.advance(now);
   comparisons_.advance(now);
   verification_.advance(now);
-  if (review_due_ || context_.changed) review(now);
+  if (review_due_ || context_.changed || partitions_.needs_review()) review(now);
   held_.advance(now);
 }
 
@@ -530,7 +530,7 @@ void SessionReplication::report() {
 void SessionReplication::tick(Now now) {
   if (stage_ == Stage::off) return;
   if (!told_->complete || reviewed_at_ + std::chrono::seconds(1) <= now.mono) review_due_ = true;
-  if (!partitions_.known().empty() || !context_.cluster.replicator().late_peers().empty()) review_due_ = true;
+  if (!partitions_.known().empty()) review_due_ = true;
   // A damaged store takes replicas only as long as its peers have no other choice.
   const bool avoided = context_.journal.reads().found_damage() &&
                        context_.cluster.lasting().size() >
