@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""CPU time of durable traffic, and how it is divided among a node's threads. Updates RESULTS.md."""
+"""CPU time of durable traffic, and how it is divided among a node's threads. Only printed."""
 
 import argparse
 import collections
@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 
 from brokers import MeshNode, free_port
-from report import ROOT, Report, add_out, place
+from report import ROOT, Report
 
 COMMON = "p2p --clean 0 -c 64 --window 50"
 LOADS = ("-q 1 -n 10000 --catch-up", "-q 2 -n 5000")
@@ -47,7 +47,6 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("builds", type=pathlib.Path, nargs="*", default=[ROOT / "build/release/bin"], metavar="BIN")
     parser.add_argument("--rounds", type=int, default=3)
-    add_out(parser)
     options = parser.parse_args()
     builds = [path.resolve() for path in options.builds]
     report = Report("Session store", ABOUT)
@@ -57,7 +56,6 @@ def main() -> None:
         for build, results in zip(builds, zip(*rounds)):
             seconds, busiest, control = map(statistics.median, zip(*results))
             report.row(f"`{load}`", build.parent.name, f"{seconds:.1f}", f"{busiest:.0%}", f"{control:.0%}")
-    report.write(place(options))
 
 
 if __name__ == "__main__":
