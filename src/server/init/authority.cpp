@@ -4,6 +4,8 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
+
 #include "os/system_entropy.hpp"
 #include "server/init/cluster_plan.hpp"
 #include "tls/openssl_ptr.hpp"
@@ -33,6 +35,10 @@ tls::BioPtr pem_source(const std::string& pem) {
 
 tls::KeyPtr parse_pem_key(const std::string& pem) {
   return tls::KeyPtr(PEM_read_bio_PrivateKey(pem_source(pem).get(), nullptr, nullptr, nullptr));
+}
+
+tls::X509Ptr parse_pem_certificate(const std::string& pem) {
+  return tls::X509Ptr(PEM_read_bio_X509(pem_source(pem).get(), nullptr, nullptr, nullptr));
 }
 
 bool add_x509_extension(X509* made, X509* issuer, int nid, const std::string& value) {
@@ -92,22 +98,33 @@ Result<CertificateAuthority> CertificateAuthority::create(const std::string& nam
   });
 }
 
+int CertificateAuthority::days_of_validity() const {
+  const tls::X509Ptr own = parse_pem_certificate(certificate);
+  int days = 0;
+  int seconds = 0;
+  if (!own || ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(own.get())) != 1) return 0;
+  return std::min(days, issued_days);
+}
+
 Result<std::string> CertificateAuthority::issue(const std::string& subject_key,
                                                 const std::vector<std::string>& hosts, Use use) const {
-  const tls::X509Ptr issuer(PEM_read_bio_X509(pem_source(certificate).get(), nullptr, nullptr, nullptr));
+  const tls::X509Ptr issuer = parse_pem_certificate(certificate);
   const tls::KeyPtr issuer_key = parse_pem_key(key);
   if (!issuer || !issuer_key || X509_check_private_key(issuer.get(), issuer_key.get()) != 1)
     return fail(Errc::malformed, "ca.pem and ca.key are damaged, or do not belong together");
+  const int days = days_of_validity();
+  if (days < 1)
+    return fail(Errc::invalid_argument, "ca.pem has expired or expires today, so the cluster needs a new CA");
   const tls::KeyPtr subject = parse_pem_key(subject_key);
   if (!subject) return fail(Errc::malformed, "a private key of " + hosts.front() + " is damaged");
   std::string names;
   for (const std::string& host : hosts)
     names.append(names.empty() ? "" : ",")
-        .append(kind_of_host(host) == HostKind::name ? "DNS:" : "IP:")
+        .append(kind_of_host(host) == HostKind::name || is_wildcard_name(host) ? "DNS:" : "IP:")
         .append(host);
   const CertificateRequest request{
       hosts.front().substr(0, ub_common_name),
-      issued_days,
+      days,
       {{NID_basic_constraints, "critical,CA:FALSE"},
        {NID_key_usage, "critical,digitalSignature"},
        {NID_ext_key_usage, use == Use::links ? "serverAuth,clientAuth" : "serverAuth"},

@@ -21,6 +21,9 @@ struct CertificateAuthority {
   std::string key;
 
   static Result<CertificateAuthority> create(const std::string& name);
+  /// How long its new certificates are valid: `issued_days`, unless the CA expires earlier. Below 1 if it has
+  /// expired or cannot be read.
+  int days_of_validity() const;
   /// `hosts` are names or addresses, at least one.
   Result<std::string> issue(const std::string& subject_key, const std::vector<std::string>& hosts,
                             Use use) const;

@@ -23,6 +23,11 @@ HostKind kind_of_host(const std::string& host) {
   return host.size() <= name_bytes_max && RE2::FullMatch(host, name) ? HostKind::name : HostKind::invalid;
 }
 
+bool is_wildcard_name(const std::string& name) {
+  return name.starts_with("*.") && name.find('.', 2) != std::string::npos &&
+         kind_of_host(name.substr(2)) == HostKind::name;
+}
+
 bool ClusterPlan::has(HostKind kind) const {
   return std::ranges::count(hosts, kind, kind_of_host) != 0;
 }
@@ -31,7 +36,7 @@ Result<void> ClusterPlan::check() const {
   if (hosts.empty()) return fail(Errc::invalid_argument, "at least one host is needed");
   for (const auto* list : {&hosts, &names}) {
     for (const std::string& host : *list) {
-      if (kind_of_host(host) == HostKind::invalid)
+      if (kind_of_host(host) == HostKind::invalid && !(list == &names && is_wildcard_name(host)))
         return fail(Errc::invalid_argument,
                     "'" + printable(host) + "' is not the name or IP address of a host");
       if (std::ranges::count(*list, host) > 1)

@@ -11,6 +11,8 @@ namespace meshmq::server {
 
 enum class HostKind : std::uint8_t { invalid, name, ipv4, ipv6 };
 HostKind kind_of_host(const std::string& host);
+/// Such as *.example.com. Clients ignore a wildcard that only one label follows.
+bool is_wildcard_name(const std::string& name);
 
 struct ClusterPlan {
   std::vector<std::string> hosts{};

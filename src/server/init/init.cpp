@@ -71,7 +71,8 @@ class ClusterFiles {
     for (const std::string& host : plan_.hosts)
       certify(host, directory_.read(host + "/certs/node.key"), directory_.read(host + "/certs/server.key"));
     if (!options_.names.empty()) files_[init_plan_file] = plan_.to_json();
-    return directory_.supersede(files_).map([&] { return steps_after_renewal(plan_, options_.out); });
+    return directory_.supersede(files_).map(
+        [&] { return steps_after_renewal(plan_, options_.out, authority_.days_of_validity()); });
   }
 
  private:
@@ -111,6 +112,13 @@ Result<std::string> init_new_cluster(const InitOptions& options) {
   return ClusterFiles(options, plan, *authority).create();
 }
 
+std::string expiry_warning(const CertificateAuthority& authority) {
+  const int days = authority.days_of_validity();
+  if (days == CertificateAuthority::issued_days) return {};
+  return fmt::format(
+      "\nWarning: the CA expires in {} days, and the certificates with it. Replace it before then.", days);
+}
+
 Result<std::string> init_existing_cluster(const InitOptions& options) {
   const InitDirectory directory(options.out);
   auto plan = directory.read(init_plan_file).and_then(ClusterPlan::from_json);
@@ -133,8 +141,10 @@ Result<std::string> init_existing_cluster(const InitOptions& options) {
           Errc::invalid_argument,
           host + "/certs/ca.pem does not contain ca.pem, so that node would refuse the new certificates");
   }
-  ClusterFiles files(options, *plan, {*certificate, *key});
-  return options.renew ? files.renew() : files.extend();
+  const CertificateAuthority authority{*certificate, *key};
+  ClusterFiles files(options, *plan, authority);
+  const auto steps = options.renew ? files.renew() : files.extend();
+  return steps.map([&](const std::string& text) { return text + expiry_warning(authority); });
 }
 
 }  // namespace

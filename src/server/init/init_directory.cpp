@@ -1,16 +1,20 @@
 #include "server/init/init_directory.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
 #include <sstream>
+#include <tuple>
 
 #include "os/private_file.hpp"
 #include "server/disk/data_dir.hpp"
+#include "server/init/cluster_plan.hpp"
 
 namespace meshmq::server {
 
@@ -29,6 +33,22 @@ Result<void> make_private_directories(const std::filesystem::path& path, Created
   return {};
 }
 
+/// A node that runs from the folder must still be able to read the file, even if root has replaced it.
+Result<void> replace_keeping_access(const std::string& path, std::string_view content) {
+  const std::string temporary = path + ".new";
+  ::unlink(temporary.c_str());
+  if (auto written = os::create_private_file(temporary, content); !written) return written;
+  struct stat former {};
+  if (::stat(path.c_str(), &former) == 0) {
+    const int file = ::open(temporary.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+    // Only root may give a file away. For other users, a failure must not prevent the renewal.
+    std::ignore = ::fchown(file, former.st_uid, former.st_gid);
+    ::fchmod(file, former.st_mode & 0777);
+    ::close(file);
+  }
+  return rename_durably(temporary, path);
+}
+
 }  // namespace
 
 Result<std::string> InitDirectory::read(const std::string& name) const {
@@ -44,8 +64,9 @@ std::vector<std::string> InitDirectory::hosts() const {
   std::vector<std::string> found;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(path_, error)) {
-    if (std::filesystem::exists(entry.path() / "meshmq.conf", error))
-      found.push_back(entry.path().filename());
+    const std::string name = entry.path().filename();
+    if (kind_of_host(name) != HostKind::invalid && !is_missing(entry.path() / "meshmq.conf"))
+      found.push_back(name);
   }
   std::ranges::sort(found);
   return found;
@@ -86,7 +107,7 @@ Result<void> InitDirectory::supersede(const Files& files) const {
   }
   auto written = create(former);
   for (const auto& [name, content] : files) {
-    if (written) written = replace_file(path_ / name, *content, 0600);
+    if (written) written = replace_keeping_access(path_ / name, *content);
   }
   return written;
 }

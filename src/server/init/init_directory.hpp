@@ -19,11 +19,11 @@ class InitDirectory {
   explicit InitDirectory(std::filesystem::path path) : path_(std::move(path)) {}
 
   Result<std::string> read(const std::string& name) const;
-  /// The folders that have a meshmq.conf, sorted.
+  /// The folders that have a meshmq.conf, sorted. An unreadable one counts, so that no node is skipped.
   std::vector<std::string> hosts() const;
   /// Writes all files or none. Fails if one exists.
   Result<void> create(const Files& files) const;
-  /// Keeps each former file as NAME.1, NAME.2 and so on.
+  /// Keeps each former file as NAME.1, NAME.2 and so on. The new one inherits its owner and permissions.
   Result<void> supersede(const Files& files) const;
 
  private:

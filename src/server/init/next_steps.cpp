@@ -5,8 +5,6 @@
 
 #include <filesystem>
 
-#include "server/init/authority.hpp"
-
 namespace meshmq::server {
 
 namespace {
@@ -82,9 +80,8 @@ std::string steps_after_addition(const ClusterPlan& plan, const std::string& out
           : "");
 }
 
-std::string steps_after_renewal(const ClusterPlan& plan, const std::string& out) {
-  std::string text =
-      fmt::format("Renewed the certificates for {} days.\n", CertificateAuthority::issued_days);
+std::string steps_after_renewal(const ClusterPlan& plan, const std::string& out, int days) {
+  std::string text = fmt::format("Renewed the certificates for {} days.\n", days);
   if (!plan.in_place) {
     text += "\nCopy them to each host:\n\n";
     for (const std::string& host : plan.hosts)

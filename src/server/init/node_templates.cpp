@@ -82,6 +82,12 @@ std::string seeds_of(const ClusterPlan& plan) {
   return fmt::format("meshmq@{}", fmt::join(plan.hosts, ",meshmq@"));
 }
 
+/// The key has no wildcards, and HTTPS does not need it.
+std::string allowed_hosts_line(std::vector<std::string> names) {
+  std::erase_if(names, is_wildcard_name);
+  return names.empty() ? "" : fmt::format("dashboard.hosts = {}\n", fmt::join(names, ","));
+}
+
 /// Several nodes can share a machine if each has its own loopback address.
 std::string bind_address(const ClusterPlan& plan, const std::string& host) {
   if (plan.has(HostKind::ipv6)) return config::is_loopback(host) ? "[::1]" : "[::]";
@@ -95,17 +101,16 @@ std::string render_node_conf(const ClusterPlan& plan, const std::string& host,
                              const ClusterSecrets& secrets) {
   using fmt::arg;
   const std::string bind = bind_address(plan, host);
-  const std::string names =
-      plan.names.empty() ? "" : fmt::format("dashboard.hosts = {}\n", fmt::join(plan.names, ","));
   return fmt::format(fmt::runtime(node_conf_template), arg("host", host), arg("data", plan.data_dir(host)),
                      arg("log", plan.root.empty() ? "/var/log/meshmq" : "log"),
                      arg("etc", plan.config_dir(host)), arg("cookie", secrets.cookie),
                      arg("seeds", seeds_of(plan)),
                      arg("protocol", plan.has(HostKind::ipv6) ? "inet6_tls" : "inet_tls"),
                      arg("partitions", partition_settings(plan.hosts.size())), arg("bind", bind),
-                     arg("local", config::is_loopback(host) ? bind : "127.0.0.1"), arg("names", names),
-                     arg("backend", secrets.backend_password), arg("dashboard", secrets.dashboard_password),
-                     arg("api", secrets.api_secret), arg("recommended", recommended_settings()));
+                     arg("local", config::is_loopback(host) ? bind : "127.0.0.1"),
+                     arg("names", allowed_hosts_line(plan.names)), arg("backend", secrets.backend_password),
+                     arg("dashboard", secrets.dashboard_password), arg("api", secrets.api_secret),
+                     arg("recommended", recommended_settings()));
 }
 
 std::string adapt_node_conf(const std::string& text, const ClusterPlan& plan, const std::string& model,

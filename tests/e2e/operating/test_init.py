@@ -1,8 +1,11 @@
 """`meshmq init`, and the page that sets a cluster up with it."""
 
+import contextlib
+import os
 import subprocess
 
 from harness import BIN, BROKEN, SceneTest, main
+from support.fake_clock import fake_clock
 from support.manual_pages import ROOT, Machine, Step, steps_of
 
 PAGE = "docs/get-started/secure-cluster.md"
@@ -27,8 +30,8 @@ def expect(machine, command, line):
 
 
 class Init(SceneTest):
-    def init(self, *words, code=0):
-        command = [BIN / "meshmq", "init", "--out", "out", *words]
+    def init(self, *words, code=0, wrapper=()):
+        command = [*wrapper, BIN / "meshmq", "init", "--out", "out", *words]
         done = subprocess.run(command, cwd=self.scene.directory, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, code, done)
         return done.stdout + done.stderr
@@ -115,6 +118,47 @@ class Init(SceneTest):
         self.assertIn("do not belong together", self.init("--renew", code=1))
         (out / "ca.pem").write_text(before["a.test/certs/node.pem"])
         self.assertIn("does not contain ca.pem", self.init("--renew", code=1))
+
+    def test_a_wildcard_name_survives_a_renewal(self):
+        for name in ("*", "*.test", "*.0.0.1", "a.*.b.test", "*a.b.test"):
+            self.init("--hosts", "a.test", "--names", name, code=1)
+        self.init("--hosts", "*.mqtt.test", code=1)
+        self.init("--hosts", "a.test", "--names", "*.mqtt.test,lb.test")
+        self.assertIn("dashboard.hosts = lb.test\n", self.files()["a.test/meshmq.conf"])
+        self.init("--renew")
+        verify = "openssl verify -CAfile ca.pem -verify_hostname eu.mqtt.test a.test/certs/server.pem"
+        subprocess.run(verify.split(), cwd=self.scene.directory / "out", check=True)
+
+    def test_a_renewal_keeps_the_files_readable_and_skips_no_node(self):
+        self.init("--hosts", "a.test,b.test", "--in-place")
+        certificate = self.scene.directory / "out/a.test/certs/node.pem"
+        certificate.chmod(0o640)
+        with contextlib.suppress(OSError):  # A user namespace has no other user.
+            os.chown(certificate, 1234, 5678)
+        before = certificate.stat()
+        self.init("--renew")
+        after = certificate.stat()
+        self.assertEqual((after.st_uid, after.st_gid, after.st_mode), (before.st_uid, before.st_gid, before.st_mode))
+        os.chown(certificate, 0, 0)
+        (self.scene.directory / "out/b.test").chmod(0)
+        ordinary_user = ["setpriv", "--bounding-set=-dac_override,-dac_read_search"]
+        self.assertRegex(self.init("--renew", code=1, wrapper=ordinary_user), "b.test/.*Permission denied")
+
+    def test_certificates_do_not_outlast_the_ca(self):
+        def after_days(days):
+            clock = fake_clock(self.scene.directory, FAKETIME=f"+{days}d")
+            return ["env", *(f"{name}={value}" for name, value in clock.items())]
+
+        self.init("--hosts", "a.test")
+        self.assertNotIn("Warning", self.init("--renew"))
+        late = after_days(20 * 365 - 50)
+        self.assertRegex(self.init("--renew", wrapper=late), r"(?s)for (49|50) days.*the CA expires in \1 days")
+        check = ["openssl", "x509", "-checkend", str(20 * 365 * 86400), "-in", "out/a.test/certs/node.pem"]
+        self.assertIn(b"will expire", subprocess.run(check, cwd=self.scene.directory, stdout=subprocess.PIPE).stdout)
+        before = self.files()
+        for task in (["--renew"], ["--add", "b.test"]):
+            self.assertIn("ca.pem has expired", self.init(*task, code=1, wrapper=after_days(21 * 365)))
+        self.assertEqual(self.files(), before)
 
     def test_mistakes_write_nothing(self):
         for hosts in ("", "10.0.0.256", "a:1883", "../a", "meshmq@a", "a,a", "a,127.0.0.1", "10.0.0.1,::2", "ca.pem"):
