@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/json.hpp"
+#include "base/printable.hpp"
 #include "broker/contract/backend_text.hpp"
 #include "config/schema/secrecy.hpp"
 #include "rule/catalog/secrets.hpp"
@@ -38,6 +40,21 @@ std::string without_foreign_text(std::string_view lines) {
   return text;
 }
 
+/// The secrets as they are, and as the log's formats escape them. The longest come first, because masking a
+/// part of one would leave the rest readable.
+std::vector<std::string> spellings_of(const std::vector<std::string>& secrets) {
+  std::vector<std::string> spellings;
+  for (const std::string& secret : secrets) {
+    for (const std::string& text : {secret, printable(secret)}) {
+      const std::string quoted = Json(text).text();
+      spellings.insert(spellings.end(), {text, quoted.substr(1, quoted.size() - 2)});
+    }
+  }
+  std::ranges::stable_sort(spellings, std::greater(), &std::string::size);
+  spellings.erase(std::unique(spellings.begin(), spellings.end()), spellings.end());
+  return spellings;
+}
+
 }  // namespace
 
 std::string redact_log(const std::vector<std::string>& secrets, std::string_view lines) {
@@ -47,7 +64,7 @@ std::string redact_log(const std::vector<std::string>& secrets, std::string_view
   static const RE2 token(R"(\beyJ[\w.-]{10,})", RE2::Latin1);
   const std::string mask(rule::hidden_value);
   std::string text = without_foreign_text(lines);
-  for (const std::string& secret : secrets) {
+  for (const std::string& secret : spellings_of(secrets)) {
     for (std::size_t at = 0; (at = text.find(secret, at)) != std::string::npos; at += mask.size())
       text.replace(at, secret.size(), mask);
   }

@@ -21,6 +21,19 @@ class SupportBundle(SceneTest):
         self.assertIn("rule.r.action.1.body", saved)
         self.assertNotIn("hush", saved)
 
+    def test_a_secret_that_a_client_sends_as_its_name_is_masked_in_both_formats(self):
+        passwords = ['quote"and\\hush', "common-stem", "common-stem-hush"]
+        for formatter in ("text", "json"):
+            settings = {"log.formatter": formatter, "allow_anonymous": "false"}
+            for number, password in enumerate(passwords, 1):
+                settings |= {f"auth.user.{number}.username": f"u{number}", f"auth.user.{number}.password": password}
+            node = self.scene.node(settings=settings).start()
+            for number, password in enumerate(passwords, 1):
+                client = node.open(f"swapped-{number}")
+                client.start_connect(username=password, password=f"u{number}")
+                node.wait_log(f"swapped-{number}.*{password[-4:]}")
+            self.assertNotIn("hush", str(bundle_of(node)))
+
     def test_all_nodes_contribute_and_a_stopped_one_is_named(self):
         first = self.scene.node().start()
         host = self.scene.host()
