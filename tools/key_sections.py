@@ -46,7 +46,8 @@ def with_headings(table: str) -> str:
     for row in rows:
         if prefix := next((prefix for prefix in pending if row.startswith(f"| `{prefix}")), None):
             lines += ["", f"## {pending.pop(prefix)}", "", header, rule]
-        lines.append(escaped(row))
+        # The page explains once how durations, sizes and percentages are written.
+        lines.append(escaped(re.sub(r", written like [^|]*", " ", row)))
     if pending:
         raise SystemExit(f"tools/key_sections.py: no key begins with {', '.join(pending)}")
     if lines[0]:

@@ -804,23 +804,23 @@ export const zhSettings: Record<string, string> = {
   "on or off": "on 或 off",
   "true or false": "true 或 false",
   "an integer": "整数",
-  "false or a duration with unit, such as 500ms or 1s": "false 或带单位的时长，例如 500ms 或 1s",
+  "false or a duration, written like 500ms or 1m30s": "false 或带单位的时长，例如 500ms 或 1s",
   "an integer from {min} to {max}": "{min} 到 {max} 之间的整数",
   "an integer of at least {min}": "不小于 {min} 的整数",
   "a number from {min} to {max}": "{min} 到 {max} 之间的数",
-  "a duration with unit, such as 500ms, 30s, 1m30s or 2h of at least {min}":
+  "a duration of at least {min}, written like 500ms or 1m30s":
     "不小于 {min} 的带单位的时长，例如 500ms、30s、1m30s 或 2h",
-  "a duration with unit, such as 500ms, 30s, 1m30s or 2h": "带单位的时长，例如 500ms、30s、1m30s 或 2h",
-  "a duration with unit, such as 500ms, 30s, 1m30s or 2h from {min} to {max}":
+  "a duration, written like 500ms or 1m30s": "带单位的时长，例如 500ms、30s、1m30s 或 2h",
+  "a duration from {min} to {max}, written like 500ms or 1m30s":
     "{min} 到 {max} 之间的带单位的时长，例如 500ms、30s、1m30s 或 2h",
-  "0 or a duration with unit, such as 30s or 1m30s from {min} to {max}":
+  "0 or a duration from {min} to {max}, written like 500ms or 1m30s":
     "{min} 到 {max} 之间的时长，例如 30s 或 1m30s",
-  "0 or a duration with unit, such as 30s or 1m30s": "0 或带单位的时长，例如 30s 或 1m30s",
-  "a size, such as 512KB or 1MB from {min} bytes to {max} bytes":
+  "0 or a duration, written like 500ms or 1m30s": "0 或带单位的时长，例如 30s 或 1m30s",
+  "a size from {min} bytes to {max} bytes, written like 512KB or 1MB":
     "{min} 到 {max} 字节之间的大小，例如 512KB 或 1MB",
-  "a size, such as 512KB or 1MB of at least {min} bytes": "不小于 {min} 字节的大小，例如 512KB 或 1MB",
-  "a size, such as 512KB or 1MB": "大小，例如 512KB 或 1MB",
-  "a percentage, such as 80% from {min} to {max}": "{min} 到 {max} 之间的百分比，例如 80%",
+  "a size of at least {min} bytes, written like 512KB or 1MB": "不小于 {min} 字节的大小，例如 512KB 或 1MB",
+  "a size, written like 512KB or 1MB": "大小，例如 512KB 或 1MB",
+  "a percentage from {min} to {max}, written like 80%": "{min} 到 {max} 之间的百分比，例如 80%",
   "one of {words}": "以下之一：{words}",
   "a port or an address with port, such as 1883, 127.0.0.1:1883 or [::1]:1883, or off":
     "端口、带端口的地址（例如 1883、127.0.0.1:1883 或 [::1]:1883），或 off",

@@ -260,15 +260,15 @@ std::string describe_type(Type type, Range range, std::string_view words) {
       return "a number" + limits(range, "");
     case Type::duration_ms:
     case Type::duration_s:
-      return "a duration with unit, such as 500ms, 30s, 1m30s or 2h" + limits(range, "ms");
+      return "a duration" + limits(range, "ms") + ", written like 500ms or 1m30s";
     case Type::duration_or_integer:
-      return "0 or a duration with unit, such as 30s or 1m30s" + limits(range, "ms");
+      return "0 or a duration" + limits(range, "ms") + ", written like 500ms or 1m30s";
     case Type::duration_or_false:
-      return "false or a duration with unit, such as 500ms or 1s";
+      return "false or a duration, written like 500ms or 1m30s";
     case Type::bytes:
-      return "a size, such as 512KB or 1MB" + limits(range, " bytes");
+      return "a size" + limits(range, " bytes") + ", written like 512KB or 1MB";
     case Type::percent:
-      return "a percentage, such as 80%" + limits(range, "%");
+      return "a percentage" + limits(range, "%") + ", written like 80%";
     case Type::word:
       return fmt::format("one of {}", fmt::join(split_words(words), ", "));
     case Type::address:
