@@ -29,6 +29,12 @@ std::string complete(const Context& context, const std::string& node) {
   return node.find('@') == std::string::npos ? node + context.name.substr(context.name.find('@')) : node;
 }
 
+/// A name has no dot or colon before its @, so such a word is the host of a node named like this one.
+std::string node_to_join(const Context& context, const std::string& word) {
+  const bool is_host = word.find('@') == std::string::npos && word.find_first_of(".:") != std::string::npos;
+  return is_host ? context.name.substr(0, context.name.find('@') + 1) + word : complete(context, word);
+}
+
 void answer_status(const Context& context, const Call& call, const std::string& before) {
   const node::ClusterStatus status = context.control.status();
   std::vector<std::pair<std::string, Json>> json = {{"running_nodes", Json::strings(status.running_nodes)},
@@ -222,7 +228,7 @@ void verify(Context& context, const Call& call) {
 
 bool run_cluster(Context& context, const Call& call) {
   if (call.is("join", 1)) {
-    join(context, call, complete(context, call.words[1]));
+    join(context, call, node_to_join(context, call.words[1]));
   } else if (call.is("leave", 0)) {
     leave(context, call);
   } else if (call.is("force-leave", 1)) {

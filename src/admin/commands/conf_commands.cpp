@@ -14,6 +14,7 @@ namespace {
 
 constexpr UsageLine conf_usage[] = {
     {"conf show [<Prefix>]", "Show keys with their values and sources"},
+    {"conf show --changed", "Show only the keys that are set, or that change after a restart"},
     {"conf get <Key>", "Show the value, source and description of a key"},
     {"conf set <Key>=<Value> ... [--cluster]", "Set keys on this node, or on all nodes with --cluster"},
     {"conf unset <Key> ... [--cluster]", "Remove values set by conf set"},
@@ -26,10 +27,15 @@ constexpr UsageLine conf_usage[] = {
     {"conf acl set <Rules>", "Replace the text of acl_file on all nodes"},
 };
 
-void show(const Context& context, const Call& call, std::string_view prefix) {
+/// `selection` is a prefix, or --changed.
+void show(const Context& context, const Call& call, std::string_view selection) {
+  const bool only_changed = selection == "--changed";
   std::vector<ConfigEntry> entries = context.configuration->entries();
-  std::erase_if(entries, [&](const ConfigEntry& entry) { return !entry.key.starts_with(prefix); });
-  if (entries.empty()) return call.refuse(fmt::format("No key begins with {}", prefix));
+  std::erase_if(entries, [&](const ConfigEntry& entry) {
+    return only_changed ? entry.source == "default" && entry.pending.empty()
+                        : !entry.key.starts_with(selection);
+  });
+  if (entries.empty() && !only_changed) return call.refuse(fmt::format("No key begins with {}", selection));
   std::string text;
   for (const ConfigEntry& entry : entries) {
     text += entry.value.empty() ? fmt::format("## {} =", entry.key)

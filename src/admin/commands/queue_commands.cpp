@@ -21,7 +21,7 @@ constexpr UsageLine queues_usage[] = {
     {"queues list", "List queues and their backlogs"},
     {"queues show <Name>", "Show a queue and its settings"},
     {"queues create <Name> <Filter> [<Field>=<Value>...]", "Declare a queue"},
-    {"queues update <Name> <Field>=<Value>...", "Change settings of a queue"},
+    {"queues update <Name> <Field>=<Value>...", "Change settings of a queue; queues show lists the fields"},
     {"queues delete <Name>", "Delete a queue, its messages and its dead letters"},
     {"queues peek <Name> [<Count> [<Page>]]", "List the messages of a queue, or of <Name>.dead"},
     {"queues parked <Name>", "List the parked keys of a queue, with their errors"},

@@ -7,6 +7,17 @@
 
 namespace meshmq::config {
 
+namespace {
+
+std::string with_missing_prefix(std::string_view key) {
+  for (const char* prefix : {"mqtt.", "zone.external.", "node.", "cluster.", "listener.tcp.external."}) {
+    if (std::string whole = prefix + std::string(key); find_key(whole) != nullptr) return whole;
+  }
+  return {};
+}
+
+}  // namespace
+
 std::string nearest_key(std::string_view key) {
   std::string best;
   // Farther than this it is a guess, not a help.
@@ -20,7 +31,7 @@ std::string nearest_key(std::string_view key) {
       best = candidate;
     }
   }
-  return best;
+  return best.empty() ? with_missing_prefix(key) : best;
 }
 
 }  // namespace meshmq::config

@@ -1,6 +1,7 @@
 #include "rule/catalog/catalog.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <memory>
@@ -45,8 +46,9 @@ Result<const ResourceType*> type_of_resource(const Resource& resource) {
     return fail(Errc::unsupported, "type: bridge_rpc works only between EMQ X nodes; use bridge_mqtt");
   std::vector<std::string_view> names;
   for (const ResourceType& type : resource_types()) names.push_back(type.name);
-  return fail(Errc::invalid_argument, fmt::format("type: unknown resource type '{}'{}", resource.type,
-                                                  suggestion(resource.type, names)));
+  std::string hint = suggestion(resource.type, names);
+  if (hint.empty()) hint = fmt::format("; the types are {}", fmt::join(names, ", "));
+  return fail(Errc::invalid_argument, fmt::format("type: unknown resource type '{}'{}", resource.type, hint));
 }
 
 Result<Value> resolved_config(const Resource& resource) {

@@ -24,6 +24,22 @@ class CommandLine(SceneTest):
         self.assertEqual(child.wait(PATIENCE), 0, text)
         return text.decode().replace("\r", "")
 
+    def test_a_beginners_guesses_work_or_get_a_hint(self):
+        first, second = nodes = [self.scene.node().start() for _ in range(2)]
+        with self.subTest("an address instead of a node"):
+            second.ctl("cluster", "join", first.address)
+            wait_running(nodes)
+        with self.subTest("a key without its prefix"):
+            refused = first.ctl("conf", "set", "max_inflight=5", code=1)
+            self.assertIn("did you mean zone.external.max_inflight?", refused.out)
+        with self.subTest("a product instead of a type"):
+            self.assertIn("backend_pgsql", first.ctl("resources", "create", "postgres", "-c", "{}", code=1).out)
+        with self.subTest("only the changed keys"):
+            first.ctl("conf", "set", "zone.external.max_inflight=5", "node.rack=a")
+            changed = first.ctl("conf", "show", "--changed").out
+            self.assertRegex(changed, r"(?s)node\.rack.*after a restart: a.*max_inflight = 5")
+            self.assertNotIn("max_packet_size", changed)
+
     def test_help_and_suggestions_need_no_node(self):
         absent = self.scene.node()
         overview = absent.ctl("--help").out
