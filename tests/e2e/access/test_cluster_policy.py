@@ -4,7 +4,7 @@ import json
 
 from harness import eventually, eventually_equal, main
 from pki import Authority
-from support.findings import findings_of
+from support.findings import cleared, findings_of, found
 from support.live_access import LiveTest, login_code, may_publish
 from support.web_service import NOT_AUTHORIZED, UNAVAILABLE
 
@@ -39,6 +39,7 @@ class ClusterPolicy(LiveTest):
         self.assertEqual(login_code(new), UNAVAILABLE)
         self.assertRegex(str(new.ctl("status", "ready", code=1)), "auth.jwt.pubkey.*conf set --cluster")
         self.assertIn("access_policy", new.ctl("alarms", "list", "activated").out)
+        found(old, "access_policy")
         self.assertEqual(findings_of(old)["access_policy"]["nodes"], [new.name])
         self.assertIn("= 7", new.ctl("conf", "show", "alarm.size_limit").out)
         early.wait_closed()
@@ -46,6 +47,7 @@ class ClusterPolicy(LiveTest):
         eventually_equal(lambda: login_code(new), 0, "the node opens")
         new.ctl("status", "ready")
         self.assertNotIn("access_policy", findings_of(old))
+        cleared(new, "access_policy")
 
     def test_an_acl_file_that_is_too_large_to_copy_closes_a_member_without_it(self):
         old, new = self.scene.node().start(), self.scene.node().start()

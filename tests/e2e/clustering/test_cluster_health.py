@@ -7,6 +7,7 @@ import time
 
 from support.fake_clock import fake_clock
 from harness import SceneTest, eventually, eventually_equal, main, wait_running
+from support.findings import cleared, found
 from support.health import MONITORED, alarms, gauge, wait_alarm, wait_no_alarm
 
 
@@ -19,8 +20,10 @@ class Absences(SceneTest):
             self.assertIn(other.name, wait_alarm(node, "nodes_missing"))
             self.assertIn("partition", alarms(node))
             self.assertEqual(gauge(node, "meshmq_cluster_partitions"), 2)
+        found(first, "partition")
         second.host.plug()
         wait_running(nodes)
+        cleared(first, "partition")
         eventually(lambda: json.loads(first.ctl("cluster", "heal-log", "--json").out), "the heal is logged")
         eventually_equal(lambda: alarms(first), {}, "the alarms")
         self.assertEqual(gauge(first, "meshmq_cluster_partitions"), 0)
@@ -122,9 +125,11 @@ class Clocks(SceneTest):
         nodes = jumping, right = self.start_pair()
         self.set_clock("+3h")
         wait_alarm(right, "clocks")
+        found(right, "clocks")
         self.assert_nothing_ended(jumping)
         self.set_clock("+0")
         wait_no_alarm(right, "clocks")
+        cleared(right, "clocks")
         right.ctl("cluster", "verify")
         for node in nodes:
             self.assert_nothing_ended(node)

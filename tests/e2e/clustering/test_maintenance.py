@@ -5,6 +5,7 @@ import shutil
 from clustering.test_pause_minority import leave_session
 from harness import SceneTest, eventually_equal, main, wait_running
 from mqtt_client import Message
+from support.findings import cleared, found
 from support.health import MONITORED, gauge, wait_alarm, wait_no_alarm
 
 SMALL_BUFFER = {**MONITORED, "node.workers": 1, "cluster.forward_keep_bytes": "64KB", "cluster.session_copies": 0}
@@ -52,8 +53,10 @@ class Stops(SceneTest):
         lost.kill()
         sender.client("publisher").publish("jobs", "x" * 70_000, qos=1)
         self.assertIn(sender.name, wait_alarm(sender, f"forward_buffer_full/{lost.name}"))
+        found(sender, f"forward_buffer_full/{lost.name}")
         lost.start()
         wait_no_alarm(sender, f"forward_buffer_full/{lost.name}")
+        cleared(sender, f"forward_buffer_full/{lost.name}")
 
 
 if __name__ == "__main__":

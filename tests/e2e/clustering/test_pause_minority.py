@@ -3,6 +3,7 @@
 import json
 
 from harness import SceneTest, eventually, eventually_equal, main, wait_running
+from support.findings import cleared, found
 from support.health import MONITORED, gauge, get, local, not_ready, wait_alarm, wait_no_alarm
 from mqtt_client import Message
 from rest_api import Api
@@ -41,6 +42,7 @@ class Partitions(SceneTest):
         answer = Api(isolated).raw("POST", "/api/v4/mqtt/publish", {"topic": "jobs", "payload": "no", "qos": 1}).json
         self.assertIn("cluster.partition_handling", answer["message"])
         isolated.ctl("banned", "add", "clientid", "nobody", code=1)
+        found(isolated, "minority_paused")
 
         eventually_equal(lambda: gauge(first, "meshmq_sessions_woken_total"), 1, "sessions failed over")
         reader = second.client("reader", clean=False)
@@ -51,6 +53,7 @@ class Partitions(SceneTest):
 
         wait_ready(*nodes)
         wait_no_alarm(isolated, "minority_paused")
+        cleared(isolated, "minority_paused")
         watcher = first.client("watcher", clean=False)
         self.assertEqual(watcher.receive().payload, b"gone")
         publisher = isolated.client("publisher")

@@ -10,6 +10,7 @@ import signal
 
 from harness import Node, SceneTest, eventually, main, wait_running
 from durability.test_durable import kept, sleeper, waiting
+from support.findings import cleared, found
 
 EVERY = "MESHMQ_EVERY_FAULT" in os.environ
 PAYLOADS = [f"{n:0100}" for n in range(40)]
@@ -139,6 +140,9 @@ class FlippedBytes(SceneTest):
         flip(node.start(), "*.sst", 0.7)
         node.client("sleeper", clean=False).receive_payloads(100)
         eventually(lambda: "session_store_damaged" in node.ctl("alarms", "list", "activated").out, "the alarm")
+        found(node, "session_store_damaged")
+        node.kill()
+        cleared(node.start(), "session_store_damaged")
 
     def pair_that_is_down(self) -> list[Node]:
         """The keeper dies first, so its copy has not woken."""

@@ -1,34 +1,40 @@
 """Each finding of `meshmq_ctl doctor` is provoked, and then cleared by its remedy."""
 
+import contextlib
+import ctypes
 import json
+import os
+import pathlib
 import resource
 import shutil
 import signal
 import subprocess
 
-from harness import COOKIE, SceneTest, eventually, main
+from harness import COOKIE, SceneTest, eventually, main, wait_running
 from pki import Authority
 from rest_api import Api
-from support.findings import bundle_of, findings_of
+from support.findings import bundle_of, cleared, cure, findings_of, follow_advice, found
+from test_dist_tls import optfile
 
 PUBLIC_COOKIE = "meshmqsecretcookie"
+PTRACE_SEIZE, PTRACE_INTERRUPT, PTRACE_DETACH, WAIT_ALL = 0x4206, 0x4207, 17, 0x40000000
+
+
+@contextlib.contextmanager
+def suspended(test, thread):
+    """SIGSTOP would stop all threads of the node."""
+    ptrace = ctypes.CDLL(None).ptrace
+    if ptrace(PTRACE_SEIZE, thread, None, None) != 0:
+        test.skipTest("no right to trace")
+    ptrace(PTRACE_INTERRUPT, thread, None, None)
+    os.waitpid(thread, WAIT_ALL)
+    try:
+        yield
+    finally:
+        ptrace(PTRACE_DETACH, thread, None, None)
 
 
 class Doctor(SceneTest):
-    def found(self, node, *ids):
-        """Returns the first one, as text."""
-        rows = eventually(lambda: (rows := findings_of(node)).keys() >= set(ids) and rows, f"the findings {ids}")
-        return str(rows[ids[0]])
-
-    def cleared(self, node, *ids):
-        eventually(lambda: findings_of(node).keys().isdisjoint(ids), f"the end of {ids}")
-
-    def cure(self, node, finding, *command):
-        text = self.found(node, finding)
-        node.ctl(*command)
-        self.cleared(node, finding)
-        return text
-
     def test_public_secrets(self):
         settings = {"dashboard.listener.http": "0", "allow_anonymous": "false"}
         node = self.scene.node(cookie=PUBLIC_COOKIE, settings=settings).start()
@@ -40,34 +46,34 @@ class Doctor(SceneTest):
             self.assertIn(f"Warning: {text}\n", status)
             node.wait_text(text)
             self.assertEqual(node.log().count(text), 1)
-        self.cure(node, "public_jwt_secret", "conf", "apply", "auth.jwt.secret=another")
-        self.cure(node, "public_api_secret", "conf", "set", "management.default_application.secret=another")
-        self.cure(node, "default_password", "admins", "passwd", "admin", "another")
+        cure(node, "public_jwt_secret", "conf", "apply", "auth.jwt.secret=another")
+        cure(node, "public_api_secret", "conf", "set", "management.default_application.secret=another")
+        cure(node, "default_password", "admins", "passwd", "admin", "another")
         node.ctl("doctor", code=1)
         self.assertNotIn("recommended", node.ctl("doctor", "--ignore", "public_cookie,recommended").out)
         node.stop()
         node.cookie, settings["node.previous_cookie"] = COOKIE, PUBLIC_COOKIE
-        self.found(node.start(), "public_cookie", "previous_cookie", "plaintext_management")
+        found(node.start(), "public_cookie", "previous_cookie", "plaintext_management")
         node.stop()
         node.settings = {"dashboard.listener.http": "127.0.0.1:0"}
-        self.cleared(node.start(), "public_cookie", "previous_cookie", "plaintext_management")
+        cleared(node.start(), "public_cookie", "previous_cookie", "plaintext_management")
 
     def test_open_access(self):
         node = self.scene.node().start()
         node.client("anonymous")
         self.assertIn("anonymous clients", json.loads(node.ctl("status", "--json").out)["warning"])
-        self.cure(node, "anonymous_access", "conf", "set", "allow_anonymous=false")
-        self.cure(node, "revoked_access", "auth", "revoke")
+        cure(node, "anonymous_access", "conf", "set", "allow_anonymous=false")
+        cure(node, "revoked_access", "auth", "revoke")
         node.ctl("conf", "acl", "set", '{allow, {ipaddr, "0.0.0.0/0"}, pubsub, ["#"]}.\n{deny, all}.')
-        self.cure(node, "open_acl", "conf", "acl", "set", "{deny, all}.")
+        cure(node, "open_acl", "conf", "acl", "set", "{deny, all}.")
         node.ctl("acl", "add", "_all", "#", "sub", "allow")
-        self.found(node, "open_acl")
+        found(node, "open_acl")
         key = "listener.tcp.external"
         node.ctl("conf", "set", f"{key}.proxy_protocol=on", f"{key}.access.1=allow all", f"{key}.access.2=deny all")
         rules = f"{key}.access.1=allow 127.0.0.1", f"{key}.access.2=deny all"
-        self.cure(node, "open_proxy_protocol", "conf", "set", *rules)
+        cure(node, "open_proxy_protocol", "conf", "set", *rules)
         node.ctl("conf", "apply", "listener.tcp.old=0.0.0.0:1884")
-        self.assertIn("(listener.tcp.old)", self.cure(node, "plaintext_clients", "conf", "disable", "listener.tcp.old"))
+        self.assertIn("(listener.tcp.old)", cure(node, "plaintext_clients", "conf", "disable", "listener.tcp.old"))
 
     def test_names_from_certificates_that_are_not_requested(self):
         node, key = self.scene.node().start(), "listener.ssl.devices"
@@ -75,7 +81,7 @@ class Doctor(SceneTest):
         files = f"{key}.certfile={certificate}", f"{key}.keyfile={private}", f"{key}.cacertfile={certificate}"
         node.ctl("conf", "apply", f"{key}=0.0.0.0:8883", f"{key}.peer_cert_as_username=cn", *files)
         remedy = f"{key}.verify=verify_peer", f"{key}.fail_if_no_peer_cert=true"
-        self.cure(node, "unverified_names", "conf", "apply", *remedy)
+        cure(node, "unverified_names", "conf", "apply", *remedy)
 
     def test_members(self):
         first, second, third = nodes = [self.scene.node() for _ in range(3)]
@@ -83,16 +89,14 @@ class Doctor(SceneTest):
             seeds = ",".join(one.name for one in nodes)
             node.settings = {"cluster.discovery": "static", "cluster.static.seeds": seeds, "node.net_ticktime": "120s"}
             node.settings["cluster.discovery_interval"] = "200ms"
-        self.assertIn(third.name, self.found(first.start(), "seeds_missing", "single_node"))
+        self.assertIn(third.name, found(first.start(), "seeds_missing", "single_node"))
         second.start()
         third.start()
-        self.cleared(first, "seeds_missing", "single_node")
-        # The clusters of test_init.py have the remedies of these two.
-        self.found(first, "plaintext_links", "keep_serving")
+        cleared(first, "seeds_missing", "single_node")
         second.ctl("conf", "set", "cluster.session_copies=0")
-        self.assertIn(f"['{second.name}']", self.found(first, "no_replicas", "config_drift"))
+        self.assertIn(f"['{second.name}']", found(first, "no_replicas", "config_drift"))
         second.ctl("conf", "set", "cluster.session_copies=1")
-        self.cleared(first, "no_replicas", "config_drift")
+        cleared(first, "no_replicas", "config_drift")
         third.process.send_signal(signal.SIGSTOP)
         try:
             files = bundle_of(first)
@@ -100,15 +104,40 @@ class Doctor(SceneTest):
             third.process.send_signal(signal.SIGCONT)
         self.assertIn(f"[serious] not_checked on {third.name}", files["findings.txt"])
         self.assertIn(f"Missing: {third.name}", files["README.txt"])
-        self.cleared(first, "not_checked")
+        cleared(first, "not_checked")
         first.ctl("conf", "set", "cluster.session_copies=2", "--cluster")
         first.client("durable", clean=False).subscribe("t", qos=1)
         third.kill()
-        self.assertIn(third.name, self.found(first, "node_down", "session_copies_missing"))
+        self.assertIn(third.name, found(first, "node_down", "session_copies_missing"))
         third.start()
-        self.cleared(first, "node_down", "session_copies_missing")
+        cleared(first, "node_down", "session_copies_missing")
         third.ctl("cluster", "evacuate", "start")
-        self.cure(third, "not_ready", "cluster", "evacuate", "stop")
+        cure(third, "not_ready", "cluster", "evacuate", "stop")
+
+    def test_rolling_restarts_bring_tls_and_pause_minority(self):
+        nodes = first, _, _ = self.scene.cluster(3, settings={"cluster.redial_max": "200ms"})
+        self.assertIn("unencrypted", found(first, "plaintext_links", "keep_serving"))
+        authority = Authority(self.scene.directory / "pki")
+
+        def restart(node, **variables):
+            node.stop()
+            # meshmq_ctl also needs the TLS settings, and reads the same variables.
+            node.environment = node.environment | {f"MESHMQ_{name}": value for name, value in variables.items()}
+            node.start()
+            wait_running(nodes)
+
+        for node in nodes:
+            files = authority.issue(node.address, f"IP:{node.address}")
+            options = str(optfile(node.directory / "ssl_dist.conf", *files, authority.cert))
+            restart(node, CLUSTER__PROTO_DIST="inet_tls", NODE__SSL_DIST_OPTFILE=options,
+                    CLUSTER__ALLOW_PLAINTEXT="on", CLUSTER__PARTITION_HANDLING="pause_minority")
+            if node is first:
+                found(first, "partition_handling_differs")
+        cleared(first, "keep_serving", "partition_handling_differs")
+        self.assertIn("allow_plaintext is on", found(first, "plaintext_links"))
+        for node in nodes:
+            restart(node, CLUSTER__ALLOW_PLAINTEXT="off")
+        cleared(first, "plaintext_links")
 
     def test_limits_and_certificates(self):
         authority = Authority(self.scene.directory / "pki")
@@ -117,20 +146,20 @@ class Doctor(SceneTest):
         settings = {tls: "127.0.0.1:0", f"{tls}.certfile": cert, f"{tls}.keyfile": key}
         settings |= {"os_mon.mem_check_interval": "1s", "os_mon.fd_high_watermark": "10%", "node.workers": 1}
         node = self.scene.node(settings=settings).start()
-        self.assertIn(str(cert), self.found(node, "certificate_expiry"))
+        self.assertIn(str(cert), found(node, "certificate_expiry"))
         authority.issue("node", dates=("-days", 20))
         node.process.send_signal(signal.SIGHUP)
         limits = resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE)
         resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (128, limits[1]))
-        self.found(node, "descriptor_limit", "too_many_descriptors")
+        found(node, "descriptor_limit", "too_many_descriptors")
         resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, limits)
-        self.cure(node, "unlimited_retained", "conf", "set", "retainer.max_retained_messages=1000")
+        cure(node, "unlimited_retained", "conf", "set", "retainer.max_retained_messages=1000")
         node.ctl("conf", "set", "zone.external.session_store=memory", "node.rack=a")
-        self.cure(node, "not_durable", "conf", "unset", "zone.external.session_store")
-        self.cleared(node, "descriptor_limit", "too_many_descriptors", "certificate_expiry")
-        self.assertIn("node.rack", self.found(node, "restart_pending"))
+        cure(node, "not_durable", "conf", "unset", "zone.external.session_store")
+        cleared(node, "descriptor_limit", "too_many_descriptors", "certificate_expiry")
+        self.assertIn("node.rack", found(node, "restart_pending"))
         node.stop()
-        self.cleared(node.start(), "restart_pending")
+        cleared(node.start(), "restart_pending")
 
     def test_disk(self):
         node = self.scene.node()
@@ -139,13 +168,13 @@ class Doctor(SceneTest):
         if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=600m", "tmpfs", data], check=False).returncode:
             self.skipTest("no right to mount")
         try:
-            self.found(node.start(), "low_disk_space")
+            found(node.start(), "low_disk_space")
             node.ctl("queues", "create", "jobs", "jobs/#")
-            self.cure(node, "disk_below_limits", "conf", "set", "node.session_store_max=100MB")
+            cure(node, "disk_below_limits", "conf", "set", "node.session_store_max=100MB")
             node.ctl("conf", "set", "node.session_store_max=1GB")
-            self.found(node, "disk_below_limits")
+            found(node, "disk_below_limits")
             subprocess.run(["mount", "-o", "remount,size=2g", data], check=True)
-            self.cleared(node, "low_disk_space", "disk_below_limits")
+            cleared(node, "low_disk_space", "disk_below_limits")
             node.stop()
         finally:
             subprocess.run(["umount", "--lazy", data], check=True)
@@ -155,16 +184,16 @@ class Doctor(SceneTest):
         node.stop()
         shutil.rmtree(node.directory / "data/store")
         self.assertIn("All clients are refused: ", node.start().ctl("status").out)
-        self.cure(node, "store_damaged", "alarms", "deactivate", "store_damaged")
+        cure(node, "store_damaged", "alarms", "deactivate", "store_damaged")
 
     def test_clients(self):
         node = self.scene.node().start()
         twins = [node.client("twin") for _ in range(4)]
-        self.assertIn("twin", self.found(node, "duplicate_client_ids"))
+        self.assertIn("twin", found(node, "duplicate_client_ids"))
         twins[-1].disconnect()
         node.client("twin")
         node.client("twin-2")
-        self.cleared(node, "duplicate_client_ids")
+        cleared(node, "duplicate_client_ids")
 
         def connect_consumers(window):
             node.client("far", clean=False).subscribe("t", qos=1)
@@ -174,12 +203,12 @@ class Doctor(SceneTest):
         connect_consumers(2)
         publisher = node.client("publisher")
         publisher.publish_all("t", ["x"] * 150)
-        self.assertIn("far", self.found(node, "inflight_window"))
-        self.assertIn("modest", self.found(node, "receive_maximum"))
+        self.assertIn("far", found(node, "inflight_window"))
+        self.assertIn("modest", found(node, "receive_maximum"))
         node.ctl("conf", "set", "zone.external.max_inflight=1000")
         connect_consumers(1000)
         publisher.publish_all("t", ["x"] * 150)
-        self.cleared(node, "inflight_window", "receive_maximum")
+        cleared(node, "inflight_window", "receive_maximum")
 
         node.ctl("conf", "set", "zone.external.session_expiry_interval=1s")
         sleeper = node.client("sleeper", clean=False)
@@ -187,25 +216,38 @@ class Doctor(SceneTest):
         publisher.publish("s", "x", qos=1)
         sleeper.drop()
         longer = "zone.external.session_expiry_interval=1d"
-        self.assertIn("sleeper", self.cure(node, "sessions_expired", "conf", "set", longer))
+        self.assertIn("sleeper", cure(node, "sessions_expired", "conf", "set", longer))
 
     def test_recommended_settings(self):
         node = self.scene.node().start()
         self.assertEqual([name for name in findings_of(node) if "recommended" in name], ["recommended/auth.revocation"])
         node.ctl("conf", "acl", "set", '{allow, all, pubsub, ["${client_attrs.site}/#"]}.')
         node.ctl("conf", "apply", "auth.jwt.secret=s", "exhook.server.h.url=http://127.0.0.1:1")
-        for key in ("auth.revocation", "mqtt.client_attrs_allow_empty", "exhook.rule_and_bridge_messages",
-                    "management.publish_sender"):
-            setting = findings_of(node)[f"recommended/{key}"]["remedy"].removeprefix("Set ")[:-1].replace(" ", "")
-            self.cure(node, f"recommended/{key}", "conf", "set", setting)
+        follow_advice(node, "recommended/auth.revocation")
+        follow_advice(node, "recommended/mqtt.client_attrs_allow_empty")
+        follow_advice(node, "recommended/exhook.rule_and_bridge_messages")
+        follow_advice(node, "recommended/management.publish_sender")
         node.ctl("queues", "create", "jobs", "jobs/#")
         update = "queues", "update", "jobs", "dead_letter_overflow=refuse"
-        self.assertIn("queues: jobs.", self.cure(node, "recommended/queue.*.dead_letter_overflow", *update))
+        self.assertIn("queues: jobs.", cure(node, "recommended/queue.*.dead_letter_overflow", *update))
         config = {"server": "127.0.0.1:1", "database": "d"}
         node.ctl("resources", "create", "backend_mongo", "-i", "db", "-e", "false", "-c", json.dumps(config))
-        for name, value in {"dead_letter_overflow": "refuse", "native_dates": True, "literal_payloads": True}.items():
-            config[name] = value
-            self.cure(node, f"recommended/resource.*.{name}", "resources", "update", "db", "-c", json.dumps(config))
+
+        def update_with(**fields):
+            config.update(fields)
+            return "resources", "update", "db", "-c", json.dumps(config)
+
+        cure(node, "recommended/resource.*.dead_letter_overflow", *update_with(dead_letter_overflow="refuse"))
+        cure(node, "recommended/resource.*.native_dates", *update_with(native_dates=True))
+        cure(node, "recommended/resource.*.literal_payloads", *update_with(literal_payloads=True))
+
+    def test_a_worker_that_does_not_respond(self):
+        node = self.scene.node(settings={"node.workers": 1}).start()
+        tasks = pathlib.Path(f"/proc/{node.process.pid}/task").iterdir()
+        (worker,) = [int(task.name) for task in tasks if (task / "comm").read_text().startswith("worker")]
+        with suspended(self, worker):
+            self.assertIn("a worker was too busy", found(node, "not_checked"))
+        cleared(node, "not_checked")
 
 
 class History(SceneTest):

@@ -8,6 +8,7 @@ from harness import BIN, PATIENCE, eventually, eventually_equal, main, wait_runn
 from operating.test_operations import SETTINGS as API, api_of
 from pki import Authority
 from support.emqx5_deployment import DeploymentTest
+from support.findings import follow_advice
 from support.queue_checks import ctl_json
 from support.web_service import PORT, WebService
 from upgrades import test_earlier_data
@@ -233,6 +234,10 @@ class Emqx5Files(DeploymentTest):
         node.wait_text("zone.external.mountpoint_allow_empty = off changes that")
         written_by("0.2.0", node).start().login("guest", EMPTY_SITE).subscribe("t")
         self.assertEqual(node.subscriptions(), ["guest -> ${client_attrs.site}t"])
+
+    def test_doctor_recommends_the_strict_mountpoint(self):
+        node = self.with_file(JWT + 'listeners.tcp.default.mountpoint = "${client_attrs.site}"').start()
+        follow_advice(node, "recommended/zone.*.mountpoint_allow_empty")
 
     def test_tls_listeners(self):
         old, host = written_by("0.2.0", self.scene.node()).start(), self.scene.host()

@@ -3,7 +3,7 @@
 import unittest
 
 from harness import BIN, COOKIE, main, wait_running
-from support.findings import bundle_of, findings_of
+from support.findings import bundle_of, cleared, findings_of, found
 from upgrades.test_upgrade import BEFORE_0_3, EARLIER, VERSION, MixedCluster
 
 
@@ -12,6 +12,7 @@ class Doctor(MixedCluster):
     def test_the_older_node_is_named_and_contributes_what_it_can(self):
         settings = {"auth.http.auth_req.url": "http://127.0.0.1:1/c0ffee", "auth.http.auth_req.params": "key=c0ffee"}
         old, new = nodes = self.cluster_of([EARLIER, BIN], settings)
+        found(new, "older_version")
         self.assertEqual(findings_of(new)["older_version"]["nodes"], [old.name])
         self.assertIn(old.name, new.ctl("clients", "history", "a").err)
         files = bundle_of(new)
@@ -21,7 +22,7 @@ class Doctor(MixedCluster):
         self.assertNotRegex(str(files), f"c0ffee|{COOKIE}")
         self.switch(old, BIN)
         wait_running(nodes)
-        self.assertNotIn("older_version", findings_of(new))
+        cleared(new, "older_version")
 
 
 if __name__ == "__main__":
