@@ -19,6 +19,9 @@ export const zhFindings: Record<string, string> = {
   "Set it to a secret, and issue new tokens.": "请将其设为保密的值，并重新签发令牌。",
   "the dashboard user {user} has the default password, and anyone who can reach the management listener can change it":
     "用户 {user} 仍使用默认密码，任何能访问管理监听器的人都可以修改它",
+  "the dashboard users {users} have the default password, and anyone who can reach the management listener can change it":
+    "用户 {users} 仍使用默认密码，任何能访问管理监听器的人都可以修改它",
+  "Run `meshmq_ctl admins passwd`.": "请运行 `meshmq_ctl admins passwd`。",
   "Set dashboard.default_user.password, or run `meshmq_ctl admins passwd`.":
     "请设置 dashboard.default_user.password，或运行 `meshmq_ctl admins passwd`。",
   "Run `meshmq_ctl auth revoke`.": "请运行 `meshmq_ctl auth revoke`。",

@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "admin/context/configuration.hpp"
 #include "base/finding.hpp"
@@ -22,6 +23,11 @@ class Diagnostics {
   virtual Findings exposure_findings() const = 0;
   /// The rest of the production checklist, and the recommended settings.
   virtual Findings checklist_findings() const = 0;
+
+  /// Compares the dashboard users' stored passwords with the well-known one. It may call `done` at once.
+  virtual void check_stored_passwords(const std::function<void()>& done) = 0;
+  /// The users that those checks have found, and whose password has not changed since.
+  virtual std::vector<std::string> users_with_default_password() const = 0;
 
   /// Reads the version, the end of the log and the crash report, unredacted. The function blocks.
   virtual std::function<BundleFiles()> file_reader() const = 0;

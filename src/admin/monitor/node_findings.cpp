@@ -38,9 +38,12 @@ constexpr AlarmRemedy alarm_remedies[] = {
     {"store_failing", Severity::serious, "Free space in node.data_dir, or replace the disk."},
     {"session_store_full", Severity::serious,
      "Drain or delete the longest queues, free disk space, or raise node.session_store_max."},
-    {"session_store_damaged", Severity::serious, "Follow \"Damaged store\" in the manual."},
+    {"session_store_damaged", Severity::serious,
+     "Restart the node, and follow \"Damaged store\" in the manual."},
     {"messages_evicted", Severity::serious,
-     "Find the clients with `meshmq_ctl clients refusals`, and raise the limit that it names."},
+     "Find the clients with `meshmq_ctl clients refusals`, and raise the limit that it names. A session "
+     "gets its new limit when the client reconnects. This finding ends five minutes after the last "
+     "eviction."},
     {"memory_mark", Severity::serious, "Add memory or nodes, or raise node.memory_mark."},
     {"partition_handling_differs", Severity::warning,
      "Set the same cluster.partition_handling on all nodes."},
@@ -104,18 +107,43 @@ void add_client_findings(const std::vector<node::QueryReply>& replies, Findings&
   }
 }
 
+Findings all_findings(Context& context, const std::vector<node::QueryReply>& replies) {
+  Findings found = access_findings(context);
+  if (context.diagnostics != nullptr)
+    std::ranges::move(context.diagnostics->checklist_findings(), std::back_inserter(found));
+  add_alarm_findings(context, found);
+  add_client_findings(replies, found);
+  if (const std::string why = context.hindrance(); !why.empty()) {
+    found.push_back({"not_ready", Severity::warning, "the node is not ready for clients: " + why,
+                     "Finish the maintenance, or resolve the other findings of this node."});
+  }
+  if (replies.size() < context.control.access().config().workers) {
+    found.push_back({"not_checked", Severity::warning, "a worker was too busy to check its clients",
+                     "Run the check again."});
+  }
+  return found;
+}
+
 }  // namespace
 
 std::optional<Finding> default_password_finding(Context& context) {
-  const Defaults::Pair& user = context.defaults.user;
-  if (!context.defaults.remote_management || user.secret != well_known_password ||
-      !is_configured_user(context, user.id))
-    return std::nullopt;
-  return Finding{
-      "default_password", Severity::serious,
-      "the dashboard user " + user.id +
-          " has the default password, and anyone who can reach the management listener can change it",
-      "Set dashboard.default_user.password, or run `meshmq_ctl admins passwd`."};
+  if (!context.defaults.remote_management) return std::nullopt;
+  std::vector<std::string> users;
+  if (context.diagnostics != nullptr) users = context.diagnostics->users_with_default_password();
+  // A stored password overrides the configured one.
+  const char* remedy = users.empty()
+                           ? "Set dashboard.default_user.password, or run `meshmq_ctl admins passwd`."
+                           : "Run `meshmq_ctl admins passwd`.";
+  const Defaults::Pair& configured = context.defaults.user;
+  if (configured.secret == well_known_password && is_configured_user(context, configured.id))
+    users.insert(users.begin(), configured.id);
+  if (users.empty()) return std::nullopt;
+  const std::string who = users.size() == 1 ? fmt::format("user {} has", users.front())
+                                            : fmt::format("users {} have", fmt::join(users, ", "));
+  return Finding{"default_password", Severity::serious,
+                 "the dashboard " + who +
+                     " the default password, and anyone who can reach the management listener can change it",
+                 remedy};
 }
 
 Findings access_findings(Context& context) {
@@ -136,21 +164,11 @@ Findings access_findings(Context& context) {
 }
 
 void find_on_this_node(Context& context, Now now, const std::function<void(const Findings&)>& done) {
-  const auto collect = [&context, done](const std::vector<node::QueryReply>& replies) {
-    Findings found = access_findings(context);
-    if (context.diagnostics != nullptr)
-      std::ranges::move(context.diagnostics->checklist_findings(), std::back_inserter(found));
-    add_alarm_findings(context, found);
-    add_client_findings(replies, found);
-    if (const std::string why = context.hindrance(); !why.empty()) {
-      found.push_back({"not_ready", Severity::warning, "the node is not ready for clients: " + why,
-                       "Finish the maintenance, or resolve the other findings of this node."});
-    }
-    if (replies.size() < context.control.access().config().workers) {
-      found.push_back({"not_checked", Severity::warning, "a worker was too busy to check its clients",
-                       "Run the check again."});
-    }
-    done(found);
+  const auto collect = [&context, done](std::vector<node::QueryReply> replies) {
+    const auto report = [&context, done, replies = std::move(replies)] {
+      done(all_findings(context, replies));
+    };
+    context.diagnostics != nullptr ? context.diagnostics->check_stored_passwords(report) : report();
   };
   context.query(node::QueryKind::client_problems, {}, now, collect);
 }

@@ -103,6 +103,15 @@ Findings NodeDiagnostics::checklist_findings() const {
   return found;
 }
 
+void NodeDiagnostics::check_stored_passwords(const std::function<void()>& done) {
+  // On a loopback address, the default password is no finding.
+  context_->defaults.remote_management ? passwords_.check(*context_, done) : done();
+}
+
+std::vector<std::string> NodeDiagnostics::users_with_default_password() const {
+  return passwords_.users_with_default(*context_);
+}
+
 std::function<admin::BundleFiles()> NodeDiagnostics::file_reader() const {
   return [recent = log_.recent_lines(), log_file = log_.file(), data_dir = conf_.current().data_dir] {
     admin::BundleFiles files = {{"version.txt", describe_build()}, {"log.txt", recent}};

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "admin/context/accounts.hpp"
+#include "admin/context/diagnostics.hpp"
 #include "admin/monitor/node_findings.hpp"
 #include "config/anonymous.hpp"
 #include "net/io/clock.hpp"
@@ -293,6 +294,8 @@ void Management::arm_history() {
   history_timer_.async_wait([this](boost::system::error_code error) {
     if (error || !history_file_) return;
     history_file_->tick(net::read_clock().wall);
+    if (admin::Diagnostics* diagnostics = api_->context().diagnostics)
+      diagnostics->check_stored_passwords([] {});
     watch_default_password();
     // No event: this only asks the workers, and an idle node stays idle.
     rest::record_rates(*api_, net::read_clock());

@@ -58,6 +58,21 @@ class Doctor(SceneTest):
         node.settings = {"dashboard.listener.http": "127.0.0.1:0"}
         cleared(node.start(), "public_cookie", "previous_cookie", "plaintext_management")
 
+    def test_the_default_password_set_by_a_command(self):
+        settings = {"dashboard.listener.http": "0", "dashboard.default_user.password": "configured"}
+        exposed = self.scene.node(settings=settings).start()
+        local = self.scene.node().start()
+        local.ctl("cluster", "join", exposed.name)
+        wait_running([exposed, local])
+        local.ctl("admins", "add", "vera", "public", "--role", "viewer")
+        eventually(lambda: "user vera has" in exposed.ctl("status").out, "a warning before doctor has run")
+        local.ctl("admins", "passwd", "admin", "public")
+        row = findings_of(local)["default_password"]
+        self.assertEqual((row["nodes"], row["remedy"]), ([exposed.name], "Run `meshmq_ctl admins passwd`."))
+        self.assertIn("users admin, vera have", row["message"])
+        local.ctl("admins", "passwd", "admin", "another")
+        self.assertIn("user vera has", cure(local, "default_password", "admins", "passwd", "vera", "another"))
+
     def test_open_access(self):
         node = self.scene.node().start()
         node.client("anonymous")
