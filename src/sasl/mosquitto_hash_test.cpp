@@ -1,9 +1,11 @@
 #include "sasl/mosquitto_hash.hpp"
 
 #include <gtest/gtest.h>
+#include <openssl/evp.h>
 
 #include <string>
 
+#include "sasl/digest.hpp"
 #include "sasl/password_hash.hpp"
 
 namespace meshmq::sasl {
@@ -23,6 +25,26 @@ TEST(MosquittoHash, OnlyThePasswordFits) {
   for (const char* wrong : {"", "Secret", "secret ", "pä ss "}) {
     EXPECT_FALSE(password_fits(ann, wrong));
     EXPECT_FALSE(password_fits(bob, wrong));
+  }
+}
+
+TEST(Pbkdf2, EqualsThatOfOpenSslAroundEveryBlockBoundary) {
+  std::string bytes;
+  for (int n = 0; n < 600; ++n) bytes += static_cast<char>(n * 37);
+  const auto* salt = reinterpret_cast<const unsigned char*>(bytes.data()) + 300;
+  for (std::size_t length = 0; length <= 260; ++length) {
+    for (const std::size_t salt_length : {length, 260 - length}) {
+      for (const unsigned iterations : {1U, 2U, 101U}) {
+        std::string expected(64, '\0');
+        ASSERT_EQ(PKCS5_PBKDF2_HMAC(bytes.data(), static_cast<int>(length), salt,
+                                    static_cast<int>(salt_length), static_cast<int>(iterations), EVP_sha512(),
+                                    64, reinterpret_cast<unsigned char*>(expected.data())),
+                  1);
+        ASSERT_EQ(pbkdf2(Digest::sha512, bytes.substr(0, length), bytes.substr(300, salt_length), iterations),
+                  expected)
+            << length << ' ' << salt_length << ' ' << iterations;
+      }
+    }
   }
 }
 

@@ -75,7 +75,7 @@ bool password_fits(const std::string& hash, std::string_view password) {
   if (hash.starts_with(argon2_mark))
     return argon2id_verify(hash.c_str(), password.data(), password.size()) == ARGON2_OK;
   if (is_imported_hash(hash)) return imported_hash_fits(hash, password);
-  if (is_mosquitto_hash(hash)) return mosquitto_hash_fits(hash, password);
+  if (hash.starts_with("$6$") || hash.starts_with("$7$")) return mosquitto_hash_fits(hash, password);
   if (!hash.starts_with(plain_mark)) return digest_fits(hash, password);
   const auto known = from_base64(std::string_view(hash).substr(plain_mark.size()));
   return known && equal(sasl::hash(Digest::sha256, *known), sasl::hash(Digest::sha256, password));
