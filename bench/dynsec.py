@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
 """What a login and a createClient cost in dynamic security with few and with many clients, beside mosquitto.
 
-Both brokers start from the same mosquitto.conf and file, and hash with mosquitto 2.0's 101 iterations. One client
-works at a time. The figures are the median latency and the broker's mean CPU time.
+Updates RESULTS.md.
 """
 
 import argparse
 import base64
+import contextlib
 import glob
 import hashlib
+import itertools
 import json
 import pathlib
 import socket
@@ -17,11 +18,24 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Callable
+from functools import partial
+from typing import NamedTuple
 
 from brokers import BenchError, Broker, free_port, wait_until
+from report import Report, add_out, place
 from restart import ROOT, packet, text
 
 CONTROL = b"$CONTROL/dynamic-security/v1"
+BURST = 30
+ABOUT = """One node and Debian's mosquitto with its plugin start from the same `mosquitto.conf` and file, and hash with
+mosquitto 2.0's 101 iterations. A login is a TCP connection with CONNECT and DISCONNECT. One client works at a time,
+or {burst} in a burst. The brokers take turns, in {rounds} rounds of logins and 3 of `createClient`. The figures are the
+medians of the rounds, in milliseconds: the CPU time of all the broker's threads for one operation, and its latency."""
+
+
+class Cost(NamedTuple):
+    cpu_ms: float
+    latency_ms: float
 
 
 def document(count: int) -> dict[str, object]:
@@ -66,56 +80,99 @@ class Secured(Broker):
         wait_until(self._answers, f"{self.name} listens", 600)
 
 
-def login(port: int, name: bytes) -> socket.socket:
+def begin_login(port: int, name: bytes) -> socket.socket:
     link = socket.create_connection(("127.0.0.1", port), 120)
     link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     link.sendall(packet(0x10, text(b"MQTT") + bytes([4, 0xC2, 0, 0]) + text(name) * 2 + text(b"pw")))
-    if link.recv(4) != b"\x20\2\0\0":
-        raise BenchError(f"{name!r} was refused")
     return link
 
 
-def cost(broker: Broker, work: Callable[[int], None], seconds: float) -> str:
-    """At most 500 rounds, so that the small table stays small."""
+def accepted(link: socket.socket) -> socket.socket:
+    if link.recv(4) != b"\x20\2\0\0":
+        raise BenchError("a login was refused")
+    return link
+
+
+def cost(broker: Broker, work: Callable[[], None], times_max: int, seconds: float) -> Cost:
     times: list[float] = []
     before = broker.cpu_seconds()
-    while len(times) < 500 and sum(times) < seconds:
+    while len(times) < times_max and sum(times) < seconds:
         began = time.perf_counter()
-        work(len(times))
+        work()
         times.append(time.perf_counter() - began)
-    return f"{statistics.median(times) * 1000:.3f} | {(broker.cpu_seconds() - before) * 1000 / len(times):.3f}"
+    return Cost((broker.cpu_seconds() - before) * 1000 / len(times), statistics.median(times) * 1000)
 
 
-def measure(broker: Broker, count: int, seconds: float) -> str:
-    def visit(number: int) -> None:
-        with login(broker.port, b"d%07d" % (number * 7919 % count)) as link:
-            link.sendall(packet(0xE0, b""))
+class Load:
+    def __init__(self, broker: Broker, count: int) -> None:
+        self.broker, self.count, self.numbers = broker, count, itertools.count()
+        self.admin = accepted(begin_login(broker.port, b"admin"))
+        self.admin.sendall(packet(0x82, b"\0\1" + text(CONTROL + b"/response") + b"\0"))
+        self.admin.recv(5)
 
-    def create(number: int) -> None:
-        new = {"command": "createClient", "username": f"n{number}", "password": "pw", "roles": [{"rolename": "device"}]}
-        admin.sendall(packet(0x30, text(CONTROL) + json.dumps({"commands": [new]}).encode()))
-        if not (response := admin.recv(4096)).endswith(b'[{"command":"createClient"}]}'):
+    def visit(self, clients: int = 1) -> None:
+        names = [b"d%07d" % (next(self.numbers) * 7919 % self.count) for _ in range(clients)]
+        for link in [begin_login(self.broker.port, name) for name in names]:
+            with accepted(link):
+                link.sendall(packet(0xE0, b""))
+
+    def create(self) -> None:
+        name = f"n{next(self.numbers)}"
+        new = {"command": "createClient", "username": name, "password": "pw", "roles": [{"rolename": "device"}]}
+        self.admin.sendall(packet(0x30, text(CONTROL) + json.dumps({"commands": [new]}).encode()))
+        if not (response := self.admin.recv(4096)).endswith(b'[{"command":"createClient"}]}'):
             raise BenchError(f"createClient failed: {response!r}")
 
-    with login(broker.port, b"admin") as admin:
-        admin.sendall(packet(0x82, b"\0\1" + text(CONTROL + b"/response") + b"\0"))
-        admin.recv(5)
-        time.sleep(2)
-        return f"{cost(broker, visit, seconds)} | {cost(broker, create, seconds)} | {broker.private_bytes() >> 20}"
+
+def in_turns(loads: list[Load], work: Callable[[Load], None], times_max: int, rounds: int) -> list[list[Cost]]:
+    """The costs of each load. They alternate, so that the machine's other work disturbs all alike."""
+    turns = [[cost(one.broker, partial(work, one), times_max, 0.5) for one in loads] for _ in range(rounds)]
+    return [list(column) for column in zip(*turns, strict=True)]
+
+
+def median(costs: list[Cost], field: str, per: int = 1) -> str:
+    return f"{statistics.median(getattr(one, field) for one in costs) / per:.2f}"
+
+
+def ratio(ours: list[Cost], theirs: list[Cost]) -> str:
+    ratios = [here.cpu_ms / there.cpu_ms for here, there in zip(ours, theirs, strict=True)]
+    return f"{statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})"
+
+
+def compare(report: Report, loads: list[Load], rounds: int) -> None:
+    alone = in_turns(loads, Load.visit, 300, rounds)
+    together = in_turns(loads, partial(Load.visit, clients=BURST), 300 // BURST, rounds)
+    # Few enough for the small table to stay small.
+    made = in_turns(loads, Load.create, 100, 3)
+    report.table("Broker", "Clients", "Login", "Latency", "Login in a burst", "createClient", "Latency", "Memory, MB")
+    for load, single, burst, new in zip(loads, alone, together, made, strict=True):
+        logins = median(single, "cpu_ms"), median(single, "latency_ms"), median(burst, "cpu_ms", BURST)
+        creations = median(new, "cpu_ms"), median(new, "latency_ms")
+        report.row(load.broker.name, f"{load.count:,}", *logins, *creations, load.broker.private_bytes() >> 20)
+    report.add("")
+    report.text("MeshMQ's CPU time divided by mosquitto's, as the median and the range of the rounds:")
+    report.table("Clients", "Login", "Login in a burst")
+    for n in range(0, len(loads), 2):
+        report.row(f"{loads[n].count:,}", ratio(*alone[n : n + 2]), ratio(*together[n : n + 2]))
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
     parser.add_argument("--clients", type=int, nargs="+", default=[1000, 100_000])
-    parser.add_argument("--seconds", type=float, default=5, help="the time limit of each measurement")
+    parser.add_argument("--rounds", type=int, default=15, help="of 300 logins for each broker")
+    add_out(parser)
     options = parser.parse_args()
-    print("| Broker | Clients | Login, ms | CPU ms | createClient, ms | CPU ms | Memory, MB |\n" + "|---" * 7 + "|")
-    for count in options.clients:
-        for name in "MeshMQ", "mosquitto":
-            with tempfile.TemporaryDirectory(prefix="meshmq-dynsec-") as directory:
-                with Secured(pathlib.Path(directory) / "b", name, options.bin, count) as broker:
-                    print(f"| {name} | {count:,} | {measure(broker, count, options.seconds)} |", flush=True)
+    report = Report("Dynamic security", ABOUT.format(burst=BURST, rounds=options.rounds))
+    with tempfile.TemporaryDirectory(prefix="meshmq-dynsec-") as directory, contextlib.ExitStack() as running:
+        loads = []
+        for count, name in itertools.product(options.clients, ("MeshMQ", "mosquitto")):
+            broker = Secured(pathlib.Path(directory) / f"{name}-{count}", name, options.bin, count)
+            loads.append(Load(running.enter_context(broker), count))
+            running.enter_context(loads[-1].admin)
+        time.sleep(2)
+        compare(report, loads, options.rounds)
+    report.write(place(options, options.clients == parser.get_default("clients")))
 
 
 if __name__ == "__main__":
