@@ -19,7 +19,9 @@ MakeBackend make_files_backend;
 namespace {
 
 Result<std::unique_ptr<node::AuthBackend>> make_dynsec_backend(const BackendContext& context) {
-  return context.dynsec == nullptr ? nullptr : context.dynsec->make_backend();
+  using enum node::dynsec::Placeholders;
+  if (context.dynsec == nullptr) return std::unique_ptr<node::AuthBackend>();
+  return context.dynsec->make_backend(context.settings.flag("placeholders") ? replaced : literal);
 }
 
 }  // namespace

@@ -132,7 +132,7 @@ std::optional<bool> AccessReview::allows(Channel& channel, std::string_view stor
   if (session.view) filter.remove_prefix(session.view->hidden(filter));
   if (is_granted_automatically(world_.config, session, filter)) return true;
   if (!can_decide(channel, AclAction::subscribe, filter, {qos})) return std::nullopt;
-  return world_.access.would_subscribe(channel, world_.access.subject_of(channel, stored, filter), {qos});
+  return world_.access.would_subscribe(channel, acl_subject_of(world_, channel, stored, filter, qos), {qos});
 }
 
 bool AccessReview::can_decide(Channel& channel, AclAction action, std::string_view name, AclFlags flags) {

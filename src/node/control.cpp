@@ -174,8 +174,10 @@ bool Control::is_copy() const {
   return !parts_->opening.copy_notice().empty();
 }
 void Control::refuse_older_nodes(std::function<std::string()> reason) {
-  parts_->cluster.check_joining_nodes([why = std::move(reason)](std::uint64_t features) {
-    return (features & cluster::wire::feature_free_space) == 0 ? why() : std::string();
+  parts_->cluster.check_joining_nodes([this, why = std::move(reason)](std::uint64_t features) {
+    std::string objection = (features & cluster::wire::feature_free_space) == 0 ? why() : std::string();
+    if (objection.empty()) parts_->dynsec.node_is_joining();
+    return objection;
   });
 }
 void Control::reconfigure(const Config& config) {

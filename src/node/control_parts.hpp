@@ -115,7 +115,7 @@ struct ControlParts {
   SharedSettings settings;
   OperatorWrites operator_writes;
   AccessAdmin access;
-  DynamicSecurity dynsec{access, tables, writer, ports};
+  DynamicSecurity dynsec{access, tables, writer, ports, log};
   Admissions admissions;
   Watches watches;
   Wills wills;

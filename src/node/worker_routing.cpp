@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/channel/access.hpp"
 #include "broker/channel/connect/session_life.hpp"
 #include "broker/channel/publish/pacing.hpp"
 #include "broker/channel/publish/publishing.hpp"
@@ -213,6 +214,10 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
   confirmed_.clear();
   links_.link_frame(link, frame, received_, confirmed_, now_);
   for (const Envelope& envelope : received_) {
+    // A node of version 0.3 routes the commands of dynamic security, which hold passwords.
+    if (envelope.message->topic() == topic::command_topic &&
+        worker_.broker.access().is_reserved(topic::command_topic))
+      continue;
     if (refuted_wills_.hold(envelope, now_.mono)) continue;
     const bool lasts = envelope.message->qos() != mqtt::QoS::at_most_once;
     if (lasts) worker_acks_.begin({SenderKind::link, links_.last_frame()});

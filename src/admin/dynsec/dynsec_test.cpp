@@ -15,6 +15,8 @@ namespace meshmq::admin::dynsec {
 
 namespace {
 
+using node::dynsec::Placeholders;
+
 class DynsecTest : public testing::ContextTest {
  protected:
   void submit(const std::string& commands) {
@@ -34,9 +36,10 @@ class DynsecTest : public testing::ContextTest {
     Budget budget(units);
     return seeding(table_, read_file(text).value())(budget, now_);
   }
-  broker::ClientAclPtr acl_of(std::string_view client_id) const {
-    const broker::AclRulesPtr rules =
-        std::make_shared<const broker::AclRules>(rules_of(directory_, {client_id, "ann"}).value());
+  broker::ClientAclPtr acl_of(std::string_view client_id,
+                              Placeholders placeholders = Placeholders::replaced) const {
+    const broker::AclRulesPtr rules = std::make_shared<const broker::AclRules>(
+        rules_of(directory_, {client_id, "ann"}, placeholders).value());
     return broker::ClientAcl::make({&rules, 1}, {}, true);
   }
   void give_ann(const Entity& role) {
@@ -60,6 +63,19 @@ TEST_F(DynsecTest, NoNameWidensAPlaceholder) {
   EXPECT_FALSE(acl_of("c")->may_subscribe("ann"));
   for (const char* id : {"+", "#", "c/1"}) EXPECT_FALSE(acl_of(id)->may_publish("c/1")) << id;
   EXPECT_FALSE(acl_of("$CONTROL")->may_publish("$CONTROL/dynamic-security/v1"));
+}
+
+TEST_F(DynsecTest, APlaceholderAllowsInOneWayAndDeniesInBoth) {
+  give_ann({.acls = {{AclType::send, "all/%u", 1, false},
+                     {AclType::send, "all/#", 0, true},
+                     {AclType::send, "own/%u", 0, true}}});
+  for (const Placeholders placeholders : {Placeholders::literal, Placeholders::replaced}) {
+    const broker::ClientAclPtr acl = acl_of("c", placeholders);
+    EXPECT_EQ(acl->may_publish("own/ann"), placeholders == Placeholders::replaced);
+    EXPECT_EQ(acl->may_publish("own/%u"), placeholders == Placeholders::literal);
+    EXPECT_TRUE(acl->may_publish("all/bob"));
+    EXPECT_FALSE(acl->may_publish("all/ann") || acl->may_publish("all/%u"));
+  }
 }
 
 TEST(AclMarks, NoNameBecomesOne) {
@@ -132,7 +148,7 @@ TEST_F(DynsecTest, WaitingCommandsAndResponsesAreBounded) {
 TEST_F(DynsecTest, AnInterruptedSeedIsRepeatedButACompleteOneNever) {
   EXPECT_FALSE(seed(R"({"clients":[{"username":"old"},{"username":"older"}]})", 20));
   EXPECT_NE(directory_.find(Kind::client, "old"), nullptr);
-  EXPECT_EQ(control_->dynsec().make_backend()->ask({}, {})->decision, node::AuthAnswer::Decision::failed);
+  EXPECT_EQ(control_->dynsec().make_backend({})->ask({}, {})->decision, node::AuthAnswer::Decision::failed);
   pass(Duration(1));
   seed(R"({"clients":[{"username":"ann"}]})");
   EXPECT_FALSE(fails_with("error", R"({"command":"deleteClient","username":"ann"})"));
@@ -172,6 +188,32 @@ TEST_F(DynsecTest, AConcurrentChangeOfRolesUndoesNoRevocation) {
     EXPECT_TRUE(one->find(Kind::client, "changed")
                     ->grants_the_same({.password_hash = "new", .disabled = true, .roles = {{"more"}}}));
   }
+}
+
+TEST_F(DynsecTest, ALinkOutlivesAConcurrentCreationButNoDeletion) {
+  CutOffNode other;
+  const auto holders = [](const Directory& one) { return one.holders(Kind::role, "r", Kind::client); };
+  table_.put(Kind::role, "r", {}, now_);
+  for (int round = 0; round < 3; ++round) {
+    copy_rows(table_, other.table);
+    table_.erase(Kind::role, "r", now_);
+    table_.put(Kind::role, "r", {}, now_);
+    table_.put(Kind::client, "new", {.roles = {{"r"}}}, now_);
+    ++now_.wall;
+    other.table.put(Kind::client, "stale", {.roles = {{"r"}}}, now_);
+    copy_rows(other.table, table_);
+    copy_rows(table_, other.table);
+    EXPECT_EQ(holders(directory_), Directory::Names{"new"});
+    EXPECT_EQ(holders(other.directory), Directory::Names{"new"});
+  }
+  table_.erase(Kind::role, "r", now_);
+  copy_rows(table_, other.table);
+  for (const auto& [table, name] : {std::pair(&table_, "here"), {&other.table, "there"}}) {
+    table->put(Kind::role, "r", {}, now_);
+    table->put(Kind::client, name, {.roles = {{"r"}}}, now_);
+  }
+  copy_rows(other.table, table_);
+  EXPECT_EQ(holders(directory_), (Directory::Names{"here", "there"}));
 }
 
 TEST_F(DynsecTest, ConcurrentChangesOfAclsMerge) {

@@ -61,6 +61,10 @@ void dynsec_switch(Target& t, const Value& v) {
   t.config.node.access.dynsec = v.number != 0;
   if (v.number != 0) t.config.access.named_backends.emplace("dynsec");
 }
+/// Unlike backend_setting(), it does not enable the backend.
+void dynsec_setting(Target& t, const Value& v) {
+  t.config.access.backends.insert_or_assign(std::string(t.key), v);
+}
 void bootstrap_type(Target& t, const Value& v) {
   t.config.access.users_file_has_hashes = v.text == "hash";
 }
@@ -315,6 +319,10 @@ constexpr Key access_table[] = {
      "mosquitto's dynamic-security.json, which is loaded once into a cluster without such data; it is never "
      "written",
      access<&Access::dynsec_file>},
+    {"auth.dynsec.placeholders", Type::boolean, at_once, "false",
+     "Replace %c and %u in the ACLs of dynamic security that allow, as mosquitto 2.1 does; ACLs that deny "
+     "always replace them",
+     dynsec_setting},
     {"auth.dynsec.hash_iterations",
      Type::integer,
      at_once,

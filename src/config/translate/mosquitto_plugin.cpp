@@ -11,6 +11,8 @@ PluginSettings translate_dynamic_security(const MosquittoOptions& options) {
                         .backends = {"dynsec"}};
   result.notes.push_back(
       file + " is loaded once into an empty cluster, and is never written (docs/secure/dynamic-security.md)");
+  result.notes.emplace_back(
+      "if its roles use %c or %u as in mosquitto 2.1, set auth.dynsec.placeholders = true");
   if (options.find("password_init_file") != nullptr)
     result.notes.emplace_back(
         "plugin_opt_password_init_file is not read: create a missing file with `mosquitto_ctrl dynsec init`");

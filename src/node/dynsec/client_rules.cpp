@@ -14,6 +14,12 @@ namespace {
 
 using broker::AclAction;
 
+bool has_placeholder_level(const Acl& acl) {
+  if (acl.type == AclType::subscribe_literal || acl.topic.find('%') == std::string::npos) return false;
+  const std::string levels = '/' + acl.topic + '/';
+  return levels.find("/%c/") != std::string::npos || levels.find("/%u/") != std::string::npos;
+}
+
 /// `%c` and `%u` stand for whole levels. Nothing: the rule does not apply to this client.
 std::optional<std::string> with_client_names(const Acl& acl, const topic::ClientNames& names) {
   std::string filter;
@@ -37,6 +43,11 @@ AclAction action_of_type(AclType type) {
   return type == AclType::receive ? AclAction::receive : AclAction::subscribe;
 }
 
+broker::AclTopic topic_of(AclType type, const std::string& filter) {
+  if (type == AclType::subscribe_literal) return {filter, true};
+  return {(type == AclType::subscribe_pattern ? broker::covering_filter : broker::message_filter) + filter};
+}
+
 broker::AclRule denial(AclAction action, char mark, std::string_view filter, std::string part) {
   return {.action = action, .topics = {{mark + std::string(filter)}}, .part = std::move(part)};
 }
@@ -47,8 +58,8 @@ broker::AclRule control_denial(AclAction action) {
 
 class RuleCollector {
  public:
-  RuleCollector(const Directory& directory, const topic::ClientNames& names)
-      : directory_(directory), names_(names) {
+  RuleCollector(const Directory& directory, const topic::ClientNames& names, Placeholders placeholders)
+      : directory_(directory), names_(names), placeholders_(placeholders) {
     // A node of an earlier version routes commands like any message.
     rules_.push_back(
         denial(AclAction::receive, broker::message_filter, topic::command_topic, "the commands"));
@@ -101,20 +112,18 @@ class RuleCollector {
     if (acl.type >= AclType::unsubscribe_literal) return;
     // createRole accepts any text, but a slip such as `a/#/b` must not allow `a/#`.
     if (acl.allow && !topic::is_valid_filter(acl.topic)) return;
-    broker::AclTopic where{acl.topic, acl.type == AclType::subscribe_literal};
-    if (!where.exact) {
-      const auto filter = with_client_names(acl, names_);
-      if (!filter) return;
-      where.filter =
-          (acl.type == AclType::subscribe_pattern ? broker::covering_filter : broker::message_filter) +
-          *filter;
-    }
-    rules_.push_back(
-        {.allow = acl.allow, .action = action_of_type(acl.type), .topics = {std::move(where)}, .part = part});
+    const bool replaces =
+        (!acl.allow || placeholders_ == Placeholders::replaced) && has_placeholder_level(acl);
+    broker::AclRule rule{.allow = acl.allow, .action = action_of_type(acl.type), .part = part};
+    if (const auto filter = replaces ? with_client_names(acl, names_) : std::nullopt)
+      rule.topics.push_back(topic_of(acl.type, *filter));
+    if (!replaces || !acl.allow) rule.topics.push_back(topic_of(acl.type, acl.topic));
+    if (!rule.topics.empty()) rules_.push_back(std::move(rule));
   }
 
   const Directory& directory_;
   const topic::ClientNames names_;
+  const Placeholders placeholders_;
   broker::AclRules rules_;
   std::set<std::string_view> seen_;
   std::size_t count_ = 0;
@@ -122,12 +131,17 @@ class RuleCollector {
 
 }  // namespace
 
-std::optional<broker::AclRules> rules_of(const Directory& directory, const topic::ClientNames& names) {
+bool allows_by_placeholder(const Acl& acl) {
+  return acl.allow && acl.type < AclType::unsubscribe_literal && has_placeholder_level(acl);
+}
+
+std::optional<broker::AclRules> rules_of(const Directory& directory, const topic::ClientNames& names,
+                                         Placeholders placeholders) {
   const bool is_anonymous = names.username.empty();
   const Entity* client = is_anonymous ? directory.find(Kind::setting, anonymous_setting)
                                       : directory.find(Kind::client, names.username);
   if (client == nullptr && !is_anonymous) return broker::AclRules{control_denial(AclAction::pubsub)};
-  RuleCollector collector(directory, names);
+  RuleCollector collector(directory, names, placeholders);
   if (client != nullptr) collector.add_client(*client);
   return collector.finish();
 }

@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/hash.hpp"
-#include "node/dynsec/client_rules.hpp"
+#include "base/printable.hpp"
 #include "sasl/password_hash.hpp"
 #include "topic/control_topic.hpp"
 
@@ -11,7 +13,8 @@ namespace meshmq::node {
 
 class DynamicSecurity::Backend final : public AuthBackend {
  public:
-  explicit Backend(DynamicSecurity& owner) : owner_(owner) {}
+  Backend(DynamicSecurity& owner, dynsec::Placeholders placeholders)
+      : owner_(owner), placeholders_(placeholders) {}
 
   AuthTraits traits() const override {
     return {.name = std::string(broker::dynsec_member),
@@ -32,13 +35,25 @@ class DynamicSecurity::Backend final : public AuthBackend {
     if (question.about == AuthQuestion::About::connect) return authenticate(client, question);
     if (client == nullptr)
       owner_.unknown_users_.set(hash_bytes(question.username) % owner_.unknown_users_.size());
-    auto rules = dynsec::rules_of(owner_.directory_, {question.client_id, question.username});
+    warn_of_placeholders();
+    auto rules = dynsec::rules_of(owner_.directory_, {question.client_id, question.username}, placeholders_);
     if (rules) return AuthAnswer::with_rules(*std::move(rules));
     ++owner_.counters_.over_limit;
     return denied(fmt::format("its roles have more than {} ACL rules", dynsec::client_rules_max));
   }
 
  private:
+  void warn_of_placeholders() {
+    const auto& roles = owner_.roles_with_placeholders_;
+    if (placeholders_ == dynsec::Placeholders::replaced || roles.empty() || std::exchange(has_warned_, true))
+      return;
+    owner_.log_.warning(
+        "role '{}' of dynamic security allows a topic with %c or %u, which is taken literally as in "
+        "mosquitto 2.0: "
+        "set auth.dynsec.placeholders = true for the behavior of 2.1",
+        shortened(*roles.begin(), 100));
+  }
+
   static AuthAnswer denied(std::string why) {
     return AuthAnswer::deny(mqtt::ReasonCode::not_authorized, std::move(why));
   }
@@ -58,12 +73,15 @@ class DynamicSecurity::Backend final : public AuthBackend {
   }
 
   DynamicSecurity& owner_;
+  const dynsec::Placeholders placeholders_;
+  bool has_warned_ = false;
 };
 
 DynamicSecurity::DynamicSecurity(AccessAdmin& access, SharedTables& shared, SharedWriter& writer,
-                                 ControlPorts& ports)
+                                 ControlPorts& ports, Logger log)
     : access_(access),
       ports_(ports),
+      log_(log),
       table_(directory_, [this, &writer](std::string_view key, std::string_view value, Now now) {
         writer.write(SharedTable::dynamic_security, table_.rows(), key, value, now);
       }) {
@@ -71,8 +89,8 @@ DynamicSecurity::DynamicSecurity(AccessAdmin& access, SharedTables& shared, Shar
   directory_.on_change = std::bind_front(&DynamicSecurity::note_change, this);
 }
 
-std::unique_ptr<AuthBackend> DynamicSecurity::make_backend() {
-  return std::make_unique<Backend>(*this);
+std::unique_ptr<AuthBackend> DynamicSecurity::make_backend(dynsec::Placeholders placeholders) {
+  return std::make_unique<Backend>(*this, placeholders);
 }
 
 void DynamicSecurity::respond(const CommandRequest& request, std::string_view response, Now now) {
@@ -83,6 +101,12 @@ void DynamicSecurity::respond(const CommandRequest& request, std::string_view re
 }
 
 void DynamicSecurity::note_change(dynsec::Kind kind, std::string_view name, bool is_new) {
+  if (kind == dynsec::Kind::role) {
+    const dynsec::Entity* role = directory_.find(kind, name);
+    roles_with_placeholders_.erase(std::string(name));
+    if (role != nullptr && std::ranges::any_of(role->acls, dynsec::allows_by_placeholder))
+      roles_with_placeholders_.emplace(name);
+  }
   if (!has_answered_ || !enabled()) return;
   if (is_new && kind == dynsec::Kind::client &&
       !unknown_users_.test(hash_bytes(name) % unknown_users_.size()))
@@ -90,7 +114,18 @@ void DynamicSecurity::note_change(dynsec::Kind kind, std::string_view name, bool
   changed_.emplace(kind, name);
 }
 
+/// The rows of a joining node arrive a round trip after it is accepted, and so after this call.
+void DynamicSecurity::watch_seed(Now now) {
+  if (std::exchange(is_being_joined_, false)) table_.defend_seed(now);
+  if (!table_.is_initialized() || table_.seed() == seed_) return;
+  if (std::exchange(seed_, table_.seed()) != 0)
+    log_.warning(
+        "the data of dynamic security now comes from another node, whose auth.dynsec.bootstrap_file differs: "
+        "entries that only the former file has no longer apply");
+}
+
 void DynamicSecurity::write_rows(Now now) {
+  watch_seed(now);
   // A node that has the feature off must not route the commands that were meant for its cluster.
   access_.reserve_control_topics(enabled() || directory_.size(dynsec::Kind::client) != 0);
   if (changed_.empty()) return;

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "node/access/access_admin.hpp"
+#include "node/dynsec/client_rules.hpp"
 #include "node/dynsec/table.hpp"
 
 namespace meshmq::node {
@@ -25,7 +26,8 @@ class DynamicSecurity final : public ControlPart {
     std::uint64_t over_limit = 0;  ///< messages, commands and logins that a limit has refused
   };
 
-  DynamicSecurity(AccessAdmin& access, SharedTables& shared, SharedWriter& writer, ControlPorts& ports);
+  DynamicSecurity(AccessAdmin& access, SharedTables& shared, SharedWriter& writer, ControlPorts& ports,
+                  Logger log);
 
   /// Must lead to one respond().
   std::function<void(CommandRequest, Now)> on_commands;
@@ -33,10 +35,13 @@ class DynamicSecurity final : public ControlPart {
   void respond(const CommandRequest& request, std::string_view response, Now now);
 
   bool enabled() const { return access_.config().access.dynsec; }
-  std::unique_ptr<AuthBackend> make_backend();
+  std::unique_ptr<AuthBackend> make_backend(dynsec::Placeholders placeholders);
   dynsec::Table& table() { return table_; }
   const dynsec::Directory& directory() const { return directory_; }
   Counters& counters() { return counters_; }
+
+  /// Another node is about to join this one's cluster.
+  void node_is_joining() { is_being_joined_ = true; }
 
   void handle(CommandRequest& m, Now now) {
     if (on_commands) on_commands(std::move(m), now);
@@ -51,9 +56,11 @@ class DynamicSecurity final : public ControlPart {
  private:
   class Backend;
   void note_change(dynsec::Kind kind, std::string_view name, bool is_new);
+  void watch_seed(Now now);
 
   AccessAdmin& access_;
   ControlPorts& ports_;
+  const Logger log_;
   dynsec::Directory directory_;
   dynsec::Table table_;
   Counters counters_;
@@ -61,7 +68,10 @@ class DynamicSecurity final : public ControlPart {
   /// By hash: user names that have connected without an entry. Creating any other client needs no pass over
   /// the connections.
   std::bitset<1 << 16> unknown_users_;
+  std::set<std::string, std::less<>> roles_with_placeholders_;
+  std::uint64_t seed_ = 0;  ///< the complete seed that applied last
   bool has_answered_ = false;
+  bool is_being_joined_ = false;
 };
 
 }  // namespace meshmq::node

@@ -24,6 +24,26 @@ void read_acls(ByteReader& r, Entity& entity) {
   });
 }
 
+/// Few entities have any, so they are optional.
+void write_generations(ByteWriter& w, const Entity& entity) {
+  const auto is_later = [](const Link& link) { return link.generation != 0; };
+  if (entity.generation == 0 && std::ranges::none_of(entity.roles, is_later) &&
+      std::ranges::none_of(entity.groups, is_later))
+    return;
+  w.u32(entity.generation);
+  for (const Links* list : {&entity.roles, &entity.groups}) {
+    for (const Link& link : *list) w.u32(link.generation);
+  }
+}
+
+void read_generations(ByteReader& r, Entity& entity) {
+  if (r.at_end()) return;
+  entity.generation = r.u32();
+  for (Links* list : {&entity.roles, &entity.groups}) {
+    for (Link& link : *list) link.generation = r.u32();
+  }
+}
+
 }  // namespace
 
 bool Entity::grants_the_same(const Entity& other) const {
@@ -59,6 +79,7 @@ std::string Entity::encode() const {
     w.u32(static_cast<std::uint32_t>(acl.priority));
     w.u8(acl.allow ? 1 : 0);
   }
+  write_generations(w, *this);
   return bytes;
 }
 
@@ -76,10 +97,12 @@ Entity Entity::decode(std::string_view bytes) {
   for (Links* list : {&entity.roles, &entity.groups}) {
     for (std::uint32_t left = r.u32(); left > 0 && r.ok(); --left)
       list->push_back({std::string(r.bytes32()), static_cast<std::int32_t>(r.u32())});
-    sort_links(*list);
   }
   read_acls(r, entity);
+  read_generations(r, entity);
   if (!r.ok()) return {.disabled = true};
+  sort_links(entity.roles);
+  sort_links(entity.groups);
   return entity;
 }
 

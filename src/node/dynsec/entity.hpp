@@ -45,6 +45,7 @@ struct Acl {
 struct Link {
   std::string name{};
   std::int32_t priority = -1;
+  std::uint32_t generation = 0;  ///< of its target when it was made; set by Table
 
   friend bool operator==(const Link&, const Link&) = default;
 };
@@ -61,6 +62,9 @@ struct Entity {
   Links roles{};
   Links groups{};
   std::vector<Acl> acls{};
+  /// Rises when a group or role is deleted and created again, which voids the links that a node has made
+  /// without knowing that. Set by Table.
+  std::uint32_t generation = 0;
 
   Links& links(Kind kind) { return kind == Kind::role ? roles : groups; }
   const Links& links(Kind kind) const { return kind == Kind::role ? roles : groups; }

@@ -68,7 +68,9 @@ Entity with_changes(const Entity& base, const Properties& changes) {
   const auto changed = values_by_name(changes);
   std::erase_if(all, [&](const Property& one) { return changed.contains(one.name); });
   all.insert(all.end(), changes.begin(), changes.end());
-  return entity_of(all);
+  Entity entity = entity_of(all);
+  entity.generation = base.generation;
+  return entity;
 }
 
 }  // namespace meshmq::node::dynsec

@@ -17,8 +17,12 @@ constexpr char property_row = 'd';
 constexpr char edited_row = 'e';
 constexpr char seeded_row = 's';
 constexpr std::size_t marker_bytes = 18;
-/// Hides a seeded row for good, which a tombstone would not.
+/// Hides a seeded row for good, which a tombstone would not. The entity's generation may follow.
 constexpr std::string_view deleted_value = "-";
+
+bool is_deletion(std::string_view value) {
+  return value.starts_with(deleted_value) && value.size() < sizeof(std::uint64_t);
+}
 
 std::string id_of(Kind kind, std::string_view name) {
   return static_cast<char>(kind) + std::string(name);
@@ -60,7 +64,7 @@ StoredEntity read_stored(const LwwRows& rows, std::uint64_t seed, std::string_vi
   const std::string* edited = rows.find(edited_row + std::string(id));
   if (edited == nullptr) {
     if (const std::string* seeded = rows.find(seed_prefix(seed).append(id))) stored.base = *seeded;
-  } else if (ByteReader r(*edited); *edited != deleted_value) {
+  } else if (ByteReader r(*edited); !is_deletion(*edited)) {
     stored.version = r.u64();
     stored.base = r.rest();
   }
@@ -76,6 +80,15 @@ StoredEntity read_stored(const LwwRows& rows, std::uint64_t seed, std::string_vi
     stored.changes.push_back(std::move(change));
   }
   return stored;
+}
+
+/// Of a group or role that is being created. A tombstone stays for as long as a member has not seen it, and
+/// so could still link to the deleted one. Nodes that create it concurrently choose the same generation.
+std::uint32_t next_generation(const LwwRows& rows, const std::string& id) {
+  if (!rows.holds(edited_row + id)) return 0;
+  const std::string* deletion = rows.find(edited_row + id);
+  if (deletion == nullptr || *deletion == deleted_value) return 1;
+  return ByteReader(std::string_view(*deletion).substr(deleted_value.size())).u32() + 1;
 }
 
 /// Several ACLs must change in one row, because their role could allow too much in between.
@@ -94,11 +107,14 @@ Table::Table(Directory& directory, Write write) : directory_(directory), write_(
 
 /// Only what has changed is written, so that a concurrent change of a membership on another node cannot undo
 /// a deletion, a new password or the removal of another role.
-void Table::put(Kind kind, std::string_view name, const Entity& entity, Now now) {
+void Table::put(Kind kind, std::string_view name, const Entity& wanted, Now now) {
   // Each row makes every node decode the entity again.
   constexpr std::size_t changes_max = 256;
   const std::string id = id_of(kind, name);
   StoredEntity stored = read_stored(rows_, seed_, id);
+  const bool is_new_target = !stored.base && (kind == Kind::group || kind == Kind::role);
+  const Entity entity =
+      with_generations(wanted, is_new_target ? next_generation(rows_, id) : generation_of(kind, name));
   const auto replace = [&] { edit(id, versioned(stored.next_version(now), entity.encode()), now); };
   if (!stored.base || kind == Kind::setting) return replace();
   const Entity& before = *directory_.find(kind, name);
@@ -112,7 +128,24 @@ void Table::put(Kind kind, std::string_view name, const Entity& entity, Now now)
 
 void Table::erase(Kind kind, std::string_view name, Now now) {
   const std::string id = id_of(kind, name);
-  edit(id, rows_.find(seed_prefix(seed_) + id) != nullptr ? deleted_value : "", now);
+  const std::uint32_t generation = generation_of(kind, name);
+  std::string value(generation != 0 || rows_.find(seed_prefix(seed_) + id) != nullptr ? deleted_value : "");
+  if (generation != 0) ByteWriter(value).u32(generation);
+  edit(id, value, now);
+}
+
+std::uint32_t Table::generation_of(Kind kind, std::string_view name) const {
+  const Entity* entity = directory_.find(kind, name);
+  return entity == nullptr ? 0 : entity->generation;
+}
+
+Entity Table::with_generations(Entity entity, std::uint32_t own) const {
+  entity.generation = own;
+  for (const Kind kind : {Kind::role, Kind::group}) {
+    for (Link& link : entity.links(kind))
+      link.generation = std::max(link.generation, generation_of(kind, link.name));
+  }
+  return entity;
 }
 
 void Table::edit(const std::string& id, std::string_view value, Now now) {
@@ -141,9 +174,14 @@ void Table::end_seed(std::uint64_t seed, Now now) {
   mark(Stage::complete, seed, now);
 }
 
+void Table::defend_seed(Now now) {
+  if (has_reached(Stage::edited)) mark(Stage::defended, seed_, now);
+}
+
 void Table::mark(Stage stage, std::uint64_t seed, Now now) {
   std::string key{marker_row, static_cast<char>(stage)};
-  ByteWriter(key).u64(static_cast<std::uint64_t>(now.wall));
+  // The joining node may have been joined itself, so the latest defense must come first.
+  ByteWriter(key).u64(static_cast<std::uint64_t>(stage == Stage::defended ? ~now.wall : now.wall));
   ByteWriter(key).u64(seed);
   write_(key, "1", now);
 }
@@ -173,8 +211,38 @@ void Table::refresh(std::string_view id) {
   const auto kind = static_cast<Kind>(id.empty() ? '\0' : id.front());
   if (kind != Kind::client && kind != Kind::group && kind != Kind::role && kind != Kind::setting) return;
   const StoredEntity stored = read_stored(rows_, seed_, id);
-  if (!stored.base) return directory_.set(kind, id.substr(1), std::nullopt);
-  directory_.set(kind, id.substr(1), with_changes(Entity::decode(*stored.base), stored.changes));
+  std::optional<Entity> entity;
+  if (stored.base)
+    drop_stale_links(id, entity.emplace(with_changes(Entity::decode(*stored.base), stored.changes)));
+  const std::string_view name = id.substr(1);
+  const std::uint32_t former = generation_of(kind, name);
+  directory_.set(kind, name, std::move(entity));
+  if (generation_of(kind, name) != former) refresh_holders(kind, name);
+}
+
+void Table::drop_stale_links(std::string_view id, Entity& entity) {
+  for (const Kind kind : {Kind::role, Kind::group}) {
+    std::erase_if(entity.links(kind), [&](const Link& link) {
+      const bool is_stale = link.generation < generation_of(kind, link.name);
+      if (is_stale) stale_holders_[id_of(kind, link.name)].emplace(id);
+      return is_stale;
+    });
+  }
+}
+
+/// A generation can also fall, if an older entity wins. The result must not depend on the order of the rows.
+void Table::refresh_holders(Kind kind, std::string_view name) {
+  std::set<std::string> ids;
+  if (auto stale = stale_holders_.extract(id_of(kind, name))) ids = std::move(stale.mapped());
+  const std::uint32_t generation = generation_of(kind, name);
+  for (const Kind holder : {Kind::client, Kind::group, Kind::setting}) {
+    if (generation == 0) break;
+    for (const std::string& one : directory_.holders(kind, name, holder)) {
+      if (find_link(directory_.find(holder, one)->links(kind), name)->generation < generation)
+        ids.insert(id_of(holder, one));
+    }
+  }
+  for (const std::string& id : ids) refresh(id);
 }
 
 }  // namespace meshmq::node::dynsec

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -37,10 +38,14 @@ class Table {
   void begin_seed(std::uint64_t seed, Now now);
   void put_seeded(std::uint64_t seed, const NamedEntity& one, Now now);
   void end_seed(std::uint64_t seed, Now now);
+  /// The seed that applies; 0: none.
+  std::uint64_t seed() const { return seed_; }
+  /// If anything was ever edited, this seed outranks those that a joining node brings.
+  void defend_seed(Now now);
 
  private:
   /// The seed with the first marker applies: by stage, and then by time.
-  enum class Stage : char { edited = '0', complete = '1', begun = '2' };
+  enum class Stage : char { defended = '/', edited = '0', complete = '1', begun = '2' };
 
   bool has_reached(Stage stage) const;
   void mark(Stage stage, std::uint64_t seed, Now now);
@@ -49,11 +54,18 @@ class Table {
   void choose_seed();
   /// `id` is an entity's kind and name.
   void refresh(std::string_view id);
+  /// Of a group or role; 0 if it does not exist.
+  std::uint32_t generation_of(Kind kind, std::string_view name) const;
+  Entity with_generations(Entity entity, std::uint32_t own) const;
+  void drop_stale_links(std::string_view id, Entity& entity);
+  void refresh_holders(Kind kind, std::string_view name);
 
   Directory& directory_;
   const Write write_;
   LwwRows rows_;
   std::set<std::string> markers_;
+  /// By the ID of a group or role: the IDs of the entities whose links to it were dropped.
+  std::map<std::string, std::set<std::string>> stale_holders_;
   std::uint64_t seed_ = 0;  ///< 0: none
 };
 

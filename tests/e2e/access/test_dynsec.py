@@ -5,7 +5,7 @@ import json
 from harness import SceneTest, eventually, eventually_equal, main, wait_running
 from mqtt_client import Message
 from rest_api import Api
-from support.dynsec import CONTROL, PATTERN, RECEIVE, Admin, acl, command, settings, write_file
+from support.dynsec import CONTROL, PATTERN, RECEIVE, SEND, Admin, acl, command, everything, settings, write_file
 from support.hook_servers import HookTest
 from support.live_access import login_code, may_publish
 from support.manual_pages import Machine
@@ -52,6 +52,54 @@ class Cluster(DynsecTest):
         logins = ("ann", "pw"), ("eve", "pw"), ("bob", "pw"), ("bob", "new"), ("cy", "pw")
         for node in nodes:
             self.assertEqual([login_code(node, *one) for one in logins], [DENIED] * 3 + [0, 0])
+
+    def test_a_node_with_another_file_and_earlier_changes_adopts_the_file_of_the_cluster(self):
+        other_file = settings(write_file(self.scene.directory / "other.json", ["eve"]))
+        late, its_peer = self.scene.cluster(2, settings=other_file)
+        Admin(late.open("admin", 5)).do("createClient", username="cy", password="pw")
+        its_peer.ctl("cluster", "leave")
+        its_peer.ctl("cluster", "join", late.name)
+        nodes = [self.start(), late]
+        self.admin.do("createClient", username="dan", password="pw")
+        ann = login(self.node, "ann")
+        late.ctl("cluster", "join", self.node.name)
+        wait_running(nodes)
+        for node in nodes:
+            self.assertEqual([login_code(node, name, "pw") for name in ("ann", "cy", "dan", "eve")], [0, 0, 0, DENIED])
+        self.assertTrue(may_publish(ann, "room/1"))
+        late.wait_text("entries that only the former file has no longer apply")
+
+    def test_a_membership_of_a_deleted_role_is_none_of_its_successor(self):
+        one, two = nodes = self.scene.cluster(2, settings=self.settings | {"cluster.suback_wait": "200ms"})
+        here, there = (Admin(node.open(node.name, 5)) for node in nodes)
+        here.do("createRole", rolename="guest")
+        one.host.unplug()
+        here.do("deleteRole", rolename="guest")
+        here.do("createRole", rolename="guest", acls=everything("vault/#"))
+        here.do("addClientRole", username="bob", rolename="guest")
+        there.do("addClientRole", username="ann", rolename="guest")
+        there.do("createClient", username="last", password="pw")
+        one.host.plug()
+        eventually(lambda: login_code(one, "last", "pw") == 0, "one has the changes of two")
+        eventually(lambda: may_publish(login(two, "bob"), "vault/1"), "two has those of one")
+        one.stop()
+        for node in one.start(), two:
+            self.assertEqual([may_publish(login(node, name), "vault/1") for name in ("ann", "bob")], [False, True])
+        there.do("addClientRole", username="ann", rolename="guest")
+        self.assertTrue(may_publish(login(two, "ann"), "vault/1"))
+
+    def test_commands_that_another_node_has_routed_are_dropped(self):
+        # While the cluster has no such clients, a node with the feature off routes commands as version 0.3 does.
+        secured = self.scene.node(settings={"auth.dynsec.enable": "true", "zone.external.enable_acl": "off"}).start()
+        unaware = self.scene.node().start()
+        unaware.ctl("cluster", "join", secured.name)
+        wait_running([secured, unaware])
+        watcher, sender = secured.client("watcher", 5), unaware.client("sender", 5)
+        watcher.subscribe(CONTROL, f"$share/g/{CONTROL}", "end")
+        for qos in range(3):
+            sender.publish(CONTROL, creation("eve"), qos)
+        sender.publish("end", "x", 1)
+        self.assertEqual(watcher.receive().topic, "end")
 
     def test_changes_reach_the_clients_of_other_nodes(self):
         one, two = self.scene.cluster(2, settings=self.settings)
@@ -179,6 +227,8 @@ class Receiving(DynsecTest):
         lasting = {"clean": False, "properties": {"session_expiry": 600}}
         self.admin.do("addRoleACL", rolename="room", **acl(PATTERN, "$share/jobs/hall/#"))
         self.admin.do("addRoleACL", rolename="room", **acl(PATTERN, "$share/private/#", False))
+        self.assertEqual(login(node, "ann").try_subscribe("$share/g/room/1", "$queue/room/1"), [DENIED] * 2)
+        self.admin.do("addRoleACL", rolename="room", **acl(PATTERN, "$share/+/room/#"))
         ann = login(node, "ann", **lasting)
         ann.subscribe("$share/g/room/1", "$share/jobs/hall/1", "room/#", qos=1)
         denied = "$share/g/room/+", "$queue/room/#", "$share/private/room/1", "$share/g/hall/1", "hall/1"
@@ -190,6 +240,37 @@ class Receiving(DynsecTest):
         self.admin.do("addRoleACL", rolename="room", **acl(RECEIVE, "room/1", False, 1))
         self.assertEqual(login(node, "ann", **lasting).receive().topic, "room/2")
         eventually_equal(lambda: str(node.subscriptions()).count("room/1"), 0, "it has left the group")
+
+    def test_a_denied_filter_stays_denied_in_a_group(self):
+        node = self.start()
+        self.admin.do("setDefaultACLAccess", acls=[{"acltype": "subscribe", "allow": True}])
+        self.admin.do("addRoleACL", rolename="room", **acl(PATTERN, "vault/#", False))
+        self.admin.do("addRoleACL", rolename="room", **acl(PATTERN, "+/+/cellar", False))
+        wanted = "$share/g/vault/1", "$share/g/cellar", "$share/g/hall"
+        self.assertEqual(login(node, "ann").try_subscribe(*wanted), [DENIED, DENIED, 0])
+
+    def test_a_review_keeps_the_groups_and_queues_that_were_granted(self):
+        node = self.start({"auth.revocation": "enforce"})
+        node.ctl("queues", "create", "jobs", "hall/1")
+        for one in "$share/jobs/hall/1", "$share/+/room/1":
+            self.admin.do("addRoleACL", rolename="room", **acl(PATTERN, one))
+        lasting = {"clean": False, "properties": {"session_expiry": 600}}
+        login(node, "ann", **lasting).subscribe("$queue/jobs", "$queue/room/1", "$share/g/room/1", "room/2")
+        self.admin.do("removeRoleACL", rolename="room", **acl(PATTERN, "room/#"))
+        ann = login(node, "ann", **lasting)
+        eventually(lambda: "room/2" not in str(node.subscriptions()), "the review has run")
+        self.assertEqual([str(node.subscriptions()).count(one) for one in ("room/1", "hall/1")], [2, 1])
+        ann.ping()
+
+    def test_placeholders_allow_only_by_the_key(self):
+        node = self.start()
+        self.admin.do("addRoleACL", rolename="room", **acl(SEND, "home/%u"))
+        ann = login(node, "ann")
+        self.assertEqual([may_publish(ann, topic) for topic in ("home/ann", "home/%u")], [False, True])
+        node.wait_log("role 'room' .* set auth.dynsec.placeholders = true")
+        for value, expected in ("true", [True, False]), ("false", [False, True]):
+            node.ctl("conf", "set", f"auth.dynsec.placeholders={value}")
+            eventually_equal(lambda: [may_publish(ann, one) for one in ("home/ann", "home/%u")], expected, value)
 
     def test_a_deleted_client_keeps_neither_subscription_nor_will(self):
         node = self.start({"acl_nomatch": "deny"})

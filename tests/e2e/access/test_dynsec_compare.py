@@ -1,8 +1,9 @@
 """Random commands, logins, publishes and subscriptions go to mosquitto and to three nodes, with equal results.
 
-MESHMQ_SEED and MESHMQ_STEPS select another or a longer run. It avoids the differences that
-docs/secure/dynamic-security.md lists, and the commands after which mosquitto 2.0.11 uses freed memory: deleting a role
-that was assigned in a list, and deleting a group that is anonymous or has got its roles in a list.
+For shared subscriptions and topics that a placeholder could mean, the nodes may allow less, but never more. The test
+avoids the other differences that docs/secure/dynamic-security.md lists, and the commands after which mosquitto 2.0.11
+uses freed memory: deleting a role that was assigned in a list, and deleting a group that is anonymous or has got its
+roles in a list. MESHMQ_SEED and MESHMQ_STEPS select another or a longer run.
 """
 
 import collections
@@ -21,6 +22,9 @@ PLUGINS = glob.glob("/usr/lib/*/mosquitto_dynamic_security.so")
 USERS, GROUPS, ROLES = ["ann", "bob", "cy"], ["site", "g1", "g2"], ["room", "r1", "r2", "r3"]
 TOPICS = ["room", "room/1", "room/secret", "room/1/x", "hall/1", "$other/1"]
 FILTERS = [*TOPICS, "#", "+/#", "+", "+/1", "room/#", "room/+", "room/+/#", "$other/#"]
+PERSONAL = [f"home/{name}/1" for name in (*USERS, "probe", "%u", "%c")]
+SHARED = [f"$share/{group}/{one}" for group in "gh" for one in ("room/1", "room/#", "hall/1", "#")]
+UNEQUAL = ["home/%u/#", "home/%c/1", "home/#", "$share/#", "$share/g/#", "$share/+/room/#", "+/+/room/1", SHARED[0]]
 TYPES = [SEND, RECEIVE, PATTERN] * 2 + [LITERAL, "unsubscribePattern", "SUBSCRIBEpattern"]
 
 
@@ -35,7 +39,7 @@ class Commands(random.Random):
         return [{key: name, **self.priority()} for name in self.sample(names, self.randint(0, len(names)))]
 
     def acls(self, count):
-        filters = self.sample(FILTERS, count)
+        filters = self.sample(FILTERS + UNEQUAL, count)
         return [acl(self.choice(TYPES), one, self.random() < 0.65, self.randint(0, 2)) for one in filters]
 
     def valid(self):
@@ -57,7 +61,7 @@ class Commands(random.Random):
             "createGroup getGroup": group | texts,
             "modifyGroup": lasting | texts | roles | self.some(clients=self.links("username", USERS[:1])),
             "deleteGroup": {"groupname": GROUPS[2]},
-            "createRole createRole modifyRole getRole": role | texts | {"acls": self.acls(8)},
+            "createRole createRole modifyRole getRole": role | texts | {"acls": self.acls(12)},
             "deleteRole": {"rolename": self.choice(ROLES[2:])},
             "addClientRole addClientRole removeClientRole": user | role | self.priority(),
             "addGroupRole addGroupRole removeGroupRole": group | role | self.priority(),
@@ -85,17 +89,34 @@ def without_delay(client):
     return client
 
 
-def visit(client, username, password, filters):
+def visit(client, username, password, filters, topics=(*TOPICS, CONTROL, "$SYS/x")):
     """What it may do, and which retained and own messages it receives."""
     without_delay(client).start_connect(username=username, password=password)
     seen = {"login": client.wait_connack()}
     if seen["login"] == 0:
         seen["subscribe"] = client.try_subscribe(*filters)
-        seen["publish"] = [client.puback_code(topic, "live") < 0x80 for topic in [*TOPICS, CONTROL, "$SYS/x"]]
+        seen["publish"] = [client.puback_code(topic, "live") < 0x80 for topic in topics]
         client.ping()
         seen["receive"] = sorted({(one.topic, one.payload) for one in client.messages})
     client.drop()
     return seen
+
+
+def take_personal(seen):
+    """Removes and returns the messages that a denial with a placeholder may withhold on the nodes only."""
+    personal = {one for one in seen.get("receive", []) if one[0] in PERSONAL}
+    for one in personal:
+        seen["receive"].remove(one)
+    return personal
+
+
+def rights(client, username, password, filters):
+    """The same as a set, for the cases in which the brokers differ."""
+    topics = TOPICS + PERSONAL
+    seen = visit(client, username, password, filters, topics)
+    granted = {("subscribe", one) for one, code in zip(filters, seen["subscribe"], strict=True) if code < 0x80}
+    granted |= {("publish", one) for one, allowed in zip(topics, seen["publish"], strict=True) if allowed}
+    return granted | {("receive", *one) for one in seen["receive"]}
 
 
 class Differential(SceneTest):
@@ -120,10 +141,10 @@ class Differential(SceneTest):
         for payload in "", "{", "[]", '{"commands": 1}', '{"commands": [1, {}, {"command": "x"}]}', '{"Commands": []}':
             self.assertEqual(ours[0].raw(payload), theirs.raw(payload), payload)
         for admin in theirs, ours[0]:
-            for topic in TOPICS:
+            for topic in TOPICS + PERSONAL:
                 admin.client.publish(topic, "retained", 1, retain=True)
             admin.ask(command("createRole", rolename="r1"), command("createGroup", groupname="g1"))
-        outcomes = collections.Counter()
+        outcomes, granted = collections.Counter(), set()
         for step in range(int(os.environ.get("MESHMQ_STEPS", 150))):
             batch = [rng.next() for _ in range(rng.randint(1, 6))]
             # mosquitto's earlier responses to the same message would refer to the freed name.
@@ -133,8 +154,16 @@ class Differential(SceneTest):
             user = rng.choice([*USERS, None])
             login = user, user and rng.choice(["pw"] * 8 + ["other", None]), rng.sample(FILTERS, 5)
             here, there = visit(rng.choice(nodes).open("probe", 5), *login), visit(open_there("probe"), *login)
+            self.assertLessEqual(take_personal(here), take_personal(there), f"seed {seed}, step {step}: {login}")
             self.assertEqual(here, there, f"seed {seed}, step {step}: {login}")
             outcomes[here["login"], bool(here.get("receive"))] += 1
+            if here["login"] != 0:
+                continue
+            login = *login[:2], rng.sample(SHARED, 3) + rng.sample(PERSONAL, 3)
+            here, there = rights(rng.choice(nodes).open("probe", 5), *login), rights(open_there("probe"), *login)
+            self.assertEqual(here - there, set(), f"only the nodes allow this; seed {seed}, step {step}: {login}")
+            granted |= {one[1] for one in here}
+        self.assertTrue(granted & set(SHARED) and granted & set(PERSONAL), f"only these were allowed: {granted}")
         self.assertEqual(len(outcomes), 3, f"refused, and accepted with and without messages: {outcomes}")
 
 

@@ -65,6 +65,7 @@ LOGINS = [
     Row("auth.mnesia.require_password", "on", logs_in("nobody", None), DENIED, BAD_PASSWORD),
     Row("auth.dynsec.enable", "true", logs_in("ann"), DENIED, OK, {"auth.dynsec.bootstrap_file": "{dynsec}"}),
     Row("auth.dynsec.bootstrap_file", "{dynsec}", logs_in("ann"), DENIED, OK, {"auth.dynsec.enable": "true"}),
+    Row("auth.dynsec.placeholders", "true", may_publish("ann"), False, True, dynsec.settings("{own_topics}")),
     Row("auth.files.password_file", FILES, logs_in("ann"), DENIED, OK),
     Row("auth.files.password_hash", "bcrypt", logs_in("ann"), OK, DENIED, FILES),
     Row("auth.files.enable", "false", logs_in("ann"), OK, DENIED, FILES),
@@ -113,6 +114,8 @@ class Logins(BackendTest):
             (self.scene.directory / name).write_text(text)
         words = {name: self.scene.directory / name for name in files} | {"service": self.url}
         words["dynsec"] = dynsec.write_file(self.scene.directory / "dynsec")
+        own = words["own_topics"] = self.scene.directory / "own_topics"
+        own.write_text(words["dynsec"].read_text().replace("room/#", "%u"))
         check_rows(self, LOGINS, CLOSED_NODE, words, self.running)
 
 

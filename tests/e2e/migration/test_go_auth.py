@@ -111,7 +111,7 @@ class Sql:
             insert into people values ('ann', '{HASH}', 0), ('root', '{HASH}', 1), ('none', null, 0);
             create table acls (name varchar(9), topic varchar(40), rw int);
             insert into acls values ('ann', 'up/%u-%c', 2), ('ann', 'down/#', 4),
-                                    ('ann', 'down/1', 1), ('ann', 'down/2', 1);"""
+                                    ('ann', 'down/1', 1), ('ann', 'down/2', 1), ('ann', '$share/h/#', 4);"""
         )
         first, second = self.parameters
         options = {"host": "127.0.0.1", "port": self.server.port, "dbname": "mqtt", **self.options}
@@ -129,6 +129,8 @@ class Sql:
         ann, root = login(node, "ann", "c1"), login(node, "root")
         self.assertEqual([may_publish(ann, topic) for topic in ("up/ann-c1", "down/1")], [True, False])
         self.assertEqual(may_subscribe(ann, "down/#", "#", "$share/g/down/#"), [True, False, False])
+        self.assertEqual(may_subscribe(ann, "$share/g/down/2", "$share/h/down/2"), [False, True])
+        ann.unsubscribe("$share/h/down/2")
 
         def receives(topic):
             for one in topic, "down/2":

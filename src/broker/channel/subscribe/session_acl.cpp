@@ -186,11 +186,36 @@ void leave_unreadable_groups(World& world, Channel& channel) {
   if (!names.empty() && world.consumers != nullptr) world.consumers->groups_changed(session);
 }
 
+/// One name for all the ways to write a group: a declared queue is the group of the same name.
+std::string_view group_for_acl(const World& world, const Session& session,
+                               const topic::SharedFilter& shared) {
+  if (shared.group.starts_with(consumer_group_prefix))
+    return shared.group.substr(consumer_group_prefix.size());
+  const DeclaredQueue* queue = world.queues ? world.queues->named_by(shared, session.mountpoint()) : nullptr;
+  return queue == nullptr ? shared.group : std::string_view(queue->name);
+}
+
 }  // namespace
+
+std::string acl_subject_of(World& world, Channel& channel, std::string_view subscription,
+                           std::string_view filter, mqtt::QoS qos) {
+  const auto shared = topic::parse_shared(subscription);
+  const ClientAclPtr acl =
+      shared && needs_receive_filter(channel) ? world.access.read_acl(channel) : ClientAclPtr();
+  if (!acl || !acl->checks_deliveries()) return std::string(filter);
+  // mosquitto's plugins see the whole name. A member takes messages from the others, so the right to the
+  // filter alone must not admit it.
+  std::string whole = "$share/";
+  whole.append(group_for_acl(world, *channel.session, *shared)).append("/").append(filter);
+  if (!acl->may_subscribe(whole, {qos})) return whole;
+  return std::string(world.access.subject_of(channel, whole, filter));
+}
 
 bool authorize_subscription(World& world, Channel& channel, std::string_view filter, mqtt::QoS qos,
                             std::string_view group) {
-  const std::string_view subject = group.empty() ? filter : world.access.subject_of(channel, group, filter);
+  const std::string of_group =
+      group.empty() ? std::string() : acl_subject_of(world, channel, group, filter, qos);
+  const std::string_view subject = group.empty() ? filter : of_group;
   if (!world.access.may_subscribe(channel, subject, qos)) {
     log_acl_denial(world, channel, AclAction::subscribe, subject, {qos});
     return false;
@@ -263,10 +288,11 @@ std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mo
 bool may_inherit_subscription(World& world, const Session& session, std::string_view filter, mqtt::QoS qos) {
   if (session.online && filters_deliveries(session) && !topic::is_shared(filter))
     return filter.starts_with(session.mountpoint());
-  if (!session.online) return false;
+  if (!session.online || !is_below_mountpoint(filter, session.mountpoint())) return false;
   Channel& channel = *world.channels.find(session.conn);
-  return acl_allows_reading(world, session, world.access.subject_of(channel, filter, without_group(filter)),
-                            qos);
+  const std::string_view visible = without_group(filter).substr(session.mountpoint().size());
+  return is_granted_automatically(world.config, session, visible) ||
+         world.access.may_inherit(channel, acl_subject_of(world, channel, filter, visible, qos), qos);
 }
 
 bool may_inherit_message(World& world, Session& session, const Outgoing& outgoing) {

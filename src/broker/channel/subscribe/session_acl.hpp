@@ -28,6 +28,11 @@ Resumption resumption_of(World& world, const Channel& channel, std::string_view 
 /// The session's filters as ACL rules see them: without group and mountpoint.
 std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mountpoint);
 
+/// What the rules for SUBSCRIBE are matched against. `filter` lacks group and mountpoint; `subscription` is
+/// as the client wrote it or as the session stores it.
+std::string acl_subject_of(World& world, Channel& channel, std::string_view subscription,
+                           std::string_view filter, mqtt::QoS qos);
+
 /// The ACL check of SUBSCRIBE, which logs a denial. `group`: a shared subscription as the client wrote it.
 bool authorize_subscription(World& world, Channel& channel, std::string_view filter, mqtt::QoS qos,
                             std::string_view group);
