@@ -54,8 +54,9 @@ class Auditor {
       const MessageId later = *it++;
       excuse = excuses_.for_overtaking(delivery, later);
       if (!excuse.empty()) continue;
-      // The retransmission must still come, and in order, unless it was refused.
-      const bool follows = stream.to_come.contains(later) || entries_[later].acknowledged_at < 0;
+      // The retransmission must still come, and in order, unless it was refused or evicted.
+      const bool follows =
+          stream.to_come.contains(later) || entries_[later].acknowledged_at < 0 || delivery.small_queue;
       if (outcome_.faults == 0 || !is_resent_qos1(delivery.message) || !is_resent_qos1(later) || !follows)
         return report(delivery, fmt::format("after {}", later));
       excuse = "a resent QoS 1 message arrives early";

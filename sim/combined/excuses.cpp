@@ -272,14 +272,17 @@ bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
     // A node that was down before the message came has no part in it.
     return (outage.kind & Outage::down) == 0 || outage.span.begin + 5_s > entry.published_at;
   };
-  // No other node publishes it while the one that accepted it is healthy. For a bridge, that can be any node.
-  const auto is_of_owner = [&](const Outage& outage) {
-    return entry.sent_to.empty() || entry.sent_to.contains(outage.node) ||
-           entry.sent_to.contains(outage.peer);
+  // It is published once if the node that accepted it keeps serving, and keeps all its links.
+  const auto disturbs_owner = [&](const Outage& outage) {
+    const bool cuts_all_links =
+        (outage.kind & (Outage::partition | Outage::disk_stall)) != 0 && outage.peer.empty();
+    return cuts_all_links || entry.sent_to.contains(outage.node) || entry.sent_to.contains(outage.peer);
   };
+  // The owner of a bridge's message is unknown, and failures of other nodes can make an owner pause.
+  const bool any_outage_counts = entry.sent_to.empty() || plan_.config.pauses_minority();
   const unsigned failures = unreachable | Outage::disk_full;
   return history_.any(failures, {due, delivery.at + commit_time}, takes_part) &&
-         history_.any(failures, {due}, is_of_owner);
+         (any_outage_counts || history_.any(failures, {entry.published_at}, disturbs_owner));
 }
 
 /// Only its ID identifies such a message. One that was simply buffered has a number in its outbox.
