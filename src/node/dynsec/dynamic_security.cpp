@@ -49,8 +49,7 @@ class DynamicSecurity::Backend final : public AuthBackend {
       return;
     owner_.log_.warning(
         "role '{}' of dynamic security allows a topic with %c or %u, which is taken literally as in "
-        "mosquitto 2.0: "
-        "set auth.dynsec.placeholders = true for the behavior of 2.1",
+        "mosquitto 2.0: set auth.dynsec.placeholders = true for the behavior of 2.1",
         shortened(*roles.begin(), 100));
   }
 
