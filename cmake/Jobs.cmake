@@ -2,7 +2,7 @@
 # CMAKE_BUILD_PARALLEL_LEVEL in the environment replaces the limit.
 
 # The largest units need this much with g++.
-set(megabytes_per_job 2400)
+set(megabytes_per_job 3100)
 
 # meshmq_cgroup_limits(RESULT ROOT): the memory limits, in bytes, of this process's cgroups and their ancestors.
 function(meshmq_cgroup_limits result root)

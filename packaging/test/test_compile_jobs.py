@@ -28,18 +28,18 @@ def jobs(files, level=""):
 
 class CompileJobs(unittest.TestCase):
     def test_only_available_memory_counts(self):
-        self.assertEqual(jobs({"proc/meminfo": "MemTotal: 8000000 kB\nMemAvailable:  5500000 kB"}), 2)
+        self.assertEqual(jobs({"proc/meminfo": "MemTotal: 8000000 kB\nMemAvailable:  7000000 kB"}), 2)
 
     def test_a_small_machine_gets_one_job(self):
         self.assertEqual(jobs({"proc/meminfo": "MemAvailable: 900000 kB"}), 1)
 
     def test_the_limit_of_a_parent_cgroup_applies(self):
-        limits = {"sys/fs/cgroup/a/b/memory.max": "max", "sys/fs/cgroup/a/memory.max": 8 * GB}
+        limits = {"sys/fs/cgroup/a/b/memory.max": "max", "sys/fs/cgroup/a/memory.max": 10 * GB}
         self.assertEqual(jobs(LARGE_HOST | limits | {"proc/self/cgroup": "0::/a/b"}), 3)
 
     def test_a_container_sees_its_limit_at_the_root(self):
         for group, file in (("0::/", "memory.max"), ("4:memory:/docker/1", "memory/memory.limit_in_bytes")):
-            self.assertEqual(jobs(LARGE_HOST | {"proc/self/cgroup": group, f"sys/fs/cgroup/{file}": 5 * GB}), 2)
+            self.assertEqual(jobs(LARGE_HOST | {"proc/self/cgroup": group, f"sys/fs/cgroup/{file}": 7 * GB}), 2)
 
     def test_no_limit_if_the_memory_is_unknown_or_the_user_has_chosen(self):
         self.assertIsNone(jobs({}))
