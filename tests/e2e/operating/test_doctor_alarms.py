@@ -2,7 +2,6 @@
 
 import json
 import os
-import shutil
 import subprocess
 
 from harness import SceneTest, eventually, main
@@ -75,8 +74,10 @@ class Alarms(SceneTest):
         try:
             publisher = node.start().client("publisher")
             (data / "reserve").unlink(missing_ok=True)
-            with open(data / "filler", "wb") as filler:
-                os.posix_fallocate(filler.fileno(), 0, shutil.disk_usage(data).free)
+            # The node writes too, so the free space cannot be measured beforehand.
+            with open(data / "filler", "wb", buffering=0) as filler, self.assertRaisesRegex(OSError, "No space"):
+                for _ in range(100):
+                    filler.write(bytes(1 << 20))
             for number in range(90):
                 publisher.start_publish(f"t/{number}", os.urandom(500_000), qos=1, retain=True)
             found(node, "store_failing")
