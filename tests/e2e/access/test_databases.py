@@ -412,6 +412,8 @@ class Mongod(EveryMongo, WithLogin, WithServer):
         for member in members:
             with member.frozen():
                 eventually_equal(lambda: connack(node), 0, "the answer")
+            # The next election needs the vote of this member.
+            members[0].settle(*members[1:])
         # The node hears of this member from the others.
         with members[2].stopped():
             node = self.node({"type": "rs", "server": "127.0.0.1:27021"}, allow_anonymous="false")

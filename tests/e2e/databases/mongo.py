@@ -1,11 +1,13 @@
 """MongoDB's side of the tests; it needs Debian's Python, which has pymongo and mockupdb.
 
 usage: mongo.py fill PORT...     gives real servers a login and the documents; several become a replica set
+       mongo.py settle PORT...   waits until all members of that replica set have applied a new write
        mongo.py mock CERT KEY CA serves the documents on 27017, on 27018 over mutual TLS, and on 27019 as the
                                  replica set `plant`, which requires the login
 """
 
 import base64
+import contextlib
 import hashlib
 import hmac
 import signal
@@ -51,6 +53,15 @@ def fill(*ports):
     on_all_disks = pymongo.WriteConcern(w=len(hosts), j=True)
     for collection, documents in DOCUMENTS.items():
         client.mqtt.get_collection(collection, write_concern=on_all_disks).insert_many(documents)
+
+
+def settle(*ports):
+    client = pymongo.MongoClient([f"127.0.0.1:{port}" for port in ports], replicaSet="mqtt")
+    probes = client.mqtt.get_collection("probes", write_concern=pymongo.WriteConcern(w=len(ports)))
+    while True:
+        # A former primary may accept the connection before it steps down.
+        with contextlib.suppress(pymongo.errors.PyMongoError):
+            return probes.insert_one({})
 
 
 def answer(request, **hello):
@@ -119,4 +130,4 @@ def mock(cert, key, ca):
 
 
 if __name__ == "__main__":
-    {"fill": fill, "mock": mock}[sys.argv[1]](*sys.argv[2:])
+    {"fill": fill, "settle": settle, "mock": mock}[sys.argv[1]](*sys.argv[2:])

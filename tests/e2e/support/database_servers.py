@@ -244,3 +244,6 @@ class Mongod(Server):
 
     def fill(self, *others):
         self.run(*MONGO_SCRIPT, "fill", self.port, *(other.port for other in others))
+
+    def settle(self, *others):
+        self.run(*MONGO_SCRIPT, "settle", self.port, *(other.port for other in others))
