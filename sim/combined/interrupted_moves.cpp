@@ -46,6 +46,21 @@ void crash_after_move_behind_silent_link(Combined& run) {
   run.start(nodes[1]);
 }
 
+void restart_during_request(Combined& run) {
+  const std::vector<std::string>& nodes = run.nodes();
+  run.keep_connections();
+  for (const std::size_t node : {3, 2, 1}) {
+    run.visit(0, nodes[node], true);
+    run.wait(500_ms);
+  }
+  run.visit(0, nodes[2], true);
+  run.wait(run.up_to(3_ms));
+  run.crash(nodes[1]);
+  run.wait(run.up_to(500_ms));
+  run.start(nodes[1]);
+  run.wait(6_s);
+}
+
 void stop_during_resumption(Combined& run) {
   const std::string node = run.nodes()[0];
   run.take_offline(0, 30_s);

@@ -11,6 +11,8 @@ void stop_before_request_arrives(Combined& run);
 void lose_power_during_move(Combined& run);
 /// The new owner stops waiting for a node behind a silent link, completes the move, and crashes at once.
 void crash_after_move_behind_silent_link(Combined& run);
+/// The owner crashes before it answers, and is back before a former owner has denied having the session.
+void restart_during_request(Combined& run);
 /// A group's member has resumed a long queue, whose unsent messages go back to the group when the node stops.
 void stop_during_resumption(Combined& run);
 

@@ -501,6 +501,7 @@ std::vector<Regression> minority_regressions() {
        {.faults = "losses", .with = {"pause_minority", "wandering"}},
        Minority::partition_at_random},
       {"handover_during_request", {{"pause_minority"}, "crashes", 4, 0}, stop_before_request_arrives},
+      {"restart_during_request", {{"pause_minority"}, "crashes", 4, 0}, restart_during_request},
       {"minority_in_turn", {{"pause_minority", "api"}, "losses", 3, 1}, Minority::resume_beside_paused_node},
       {"minority_wills", {{"pause_minority", "wills"}, "losses", 3, 0}, Minority::outlast_wills},
       {"minority_restart", {{"pause_minority"}, "losses", 3}, Minority::restart_all},

@@ -363,8 +363,8 @@ void IncomingMoves::continue_without(const std::string& node, const std::set<std
       // The wait for the failover begins only now. A prolonged claim would accept a former owner's state.
       if (std::exchange(claim.prolonged, false)) claim.deadline = now.mono + MoveTimeouts::answer_wait;
     } else if (resumes && !claim.pending()) {
-      // The node may have handed the session over before the request reached it.
-      claim.without.emplace(node, context_.directory.row_at(node, client_id).value_or(unknown_row));
+      // The node may have handed the session over before the request reached it. It has not denied
+      // having the session, so it is asked again if it returns before the others have answered.
       ask_holders(client_id, claim);
     }
     advance(it, now);
