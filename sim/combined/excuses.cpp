@@ -272,7 +272,7 @@ bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
     // A node that was down before the message came has no part in it.
     return (outage.kind & Outage::down) == 0 || outage.span.begin + 5_s > entry.published_at;
   };
-  // It is published once if the node that accepted it keeps serving, and keeps all its links.
+  // A delayed message is published once if the node that accepted it keeps serving, with all its links.
   const auto disturbs_owner = [&](const Outage& outage) {
     const bool cuts_all_links =
         (outage.kind & (Outage::partition | Outage::disk_stall)) != 0 && outage.peer.empty();
