@@ -34,6 +34,9 @@ class Volumes(SceneTest):
         consumer(nodes[0], "device", "commands", clean=False).disconnect()
         self.publisher = nodes[-1].client("publisher", version=5, keepalive=0)
         self.nodes = nodes
+        # A store allocates its reserve after its first write, and would compete with the test for space.
+        for reserve in [node.data / name for node in nodes for name in ("reserve", "sessions/reserve")]:
+            eventually(lambda: reserve.exists() and reserve.stat().st_size != 0, str(reserve))
         return nodes
 
     def setUp(self):
