@@ -15,9 +15,6 @@ namespace meshmq::node {
 
 namespace {
 
-/// No frame is delayed this long, so a larger difference means that a clock was changed.
-constexpr WallMillis clock_step = 5000;
-
 /// A message that the sender's previous process has delivered here already.
 [[gnu::cold]] void take_repeated(const Envelope& envelope, std::vector<Envelope>& received) {
   // It was routed anew, so it is also meant for the sessions that have moved here since.
@@ -329,13 +326,8 @@ void ForwardLinks::link_accepted(LinkId link, const std::string& origin, std::ui
 
 void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::ForwardFrame& frame,
                                   std::vector<Envelope>& received, Now now) {
-  if (frame.sent_at != 0) {
-    // Acceptance times are converted to our clock, so that expiry is the same on every node. Delayed frames
-    // make the difference look too large, never too small; a much larger one means a clock change.
-    const WallMillis difference = now.wall - frame.sent_at;
-    const bool stepped = in.clock_ahead && difference > *in.clock_ahead + clock_step;
-    in.clock_ahead = stepped ? difference : std::min(in.clock_ahead.value_or(difference), difference);
-  }
+  // Acceptance times are converted to our clock, so that expiry is the same on every node.
+  if (frame.sent_at != 0) in.clock.observe(frame.sent_at, now);
   if (frame.kind == cluster::ForwardFrame::Kind::hello) {
     if (frame.hello.node != in.from.first || frame.hello.worker != in.from.second) {
       log_.warning("Closed the forwarding link from {}: it identifies itself as {}, worker {}", in.from.first,
@@ -372,7 +364,7 @@ void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std:
     }
     if (bytes.empty()) continue;  // withdrawn
     auto envelope =
-        decode_envelope(bytes, shared, in.clock_ahead.value_or(0), static_cast<std::uint16_t>(in.slot.value));
+        decode_envelope(bytes, shared, in.clock.ahead(), static_cast<std::uint16_t>(in.slot.value));
     if (!envelope) {
       log_.error("From {}: {}", in.from.first, envelope.error().message);
       discards_.add(broker::Discard::malformed);

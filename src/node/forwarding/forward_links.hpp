@@ -22,6 +22,7 @@
 #include "node/contract/config.hpp"
 #include "node/contract/envelope.hpp"
 #include "node/contract/ports.hpp"
+#include "node/forwarding/clock_offset.hpp"
 #include "node/forwarding/forward_origin.hpp"
 #include "node/forwarding/link_pressure.hpp"
 
@@ -90,6 +91,7 @@ class ForwardLinks {
   void tell(Slot slot, const Envelope& word);
   /// Valid only for a node that has been up and is still a member.
   const cluster::ForwardSender& sender(Slot slot) const { return outbound_.at(slot)->sender; }
+  const std::string& node_of(Slot slot) const { return outbound_.at(slot)->node; }
   /// The fullest link above cluster.link_high_watermark that forward() has used since clear_bottleneck();
   /// Slot(): none.
   Slot bottleneck() const { return bottleneck_; }
@@ -166,8 +168,8 @@ class ForwardLinks {
     Slot slot{};                      ///< of that node, once it is known here
     ForwardOrigin* origin = nullptr;  ///< set by the sender's greeting
     std::uint64_t acknowledged = 0;
-    bool resent = false;                      ///< the sender needs its position acknowledged again
-    std::optional<WallMillis> clock_ahead{};  ///< our clock minus the sender's
+    bool resent = false;  ///< the sender needs its position acknowledged again
+    ClockOffset clock{};
   };
 
   Outbound* outbound(Slot slot);
