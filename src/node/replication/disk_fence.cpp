@@ -52,6 +52,7 @@ void DiskFence::close_clients(Now now) {
 
 void DiskFence::fence() {
   replication_.request_own_failover();
+  replication_.suspend_promotions(true);
   cluster_.set_fenced(true);
   stage_ = Stage::fenced;
 }
@@ -65,6 +66,7 @@ void DiskFence::rejoin(Now now) {
 
 void DiskFence::serve() {
   tell_workers(ports_, config_.workers, FenceClients{false});
+  replication_.suspend_promotions(false);
   stage_ = Stage::serving;
 }
 

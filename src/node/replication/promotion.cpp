@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "broker/contract/home_worker.hpp"
+#include "broker/contract/running_processes.hpp"
 
 namespace meshmq::node {
 
@@ -43,12 +44,12 @@ Promotion::Promotion(ReplicationContext& context, ReplicaStore& held, ReplicaRep
   express_.reader.on_read = [this](broker::Replayed replayed) { take_express(std::move(replayed)); };
 }
 
-void Promotion::begin(ReplicaId id, bool owns_wills) {
+void Promotion::begin(ReplicaId id, WillHolder will_holder) {
   MESHMQ_ASSERT(!busy(), "one replica is promoted at a time");
   id_ = id;
   MESHMQ_ASSERT(replica().state == ReplicaInfo::State::detached && replica().is_usable(),
                 "only a complete, readable replica that gets no more rows is promoted");
-  owns_wills_ = owns_wills;
+  will_holder_ = will_holder;
   replica().state = ReplicaInfo::State::promoting;
   context_.changed = true;
   promoted_before_ = sessions_promoted_;
@@ -148,11 +149,24 @@ void Promotion::advance_reading(Now now) {
 }
 
 std::shared_ptr<broker::ReplayedSession> Promotion::prepare(broker::ReplayedSession promoted) {
-  // A client that was connected may still be, to a primary that is only unreachable.
-  if (promoted.session->will && (!owns_wills_ || promoted.head_changed))
-    promoted.session->will->owner = broker::WillOwner::peers;
+  if (promoted.session->will) assign_will(*promoted.session->will, promoted.head_changed);
   promoted.session->arrival->former_owners.promote_from(replica().primary);
   return std::make_shared<broker::ReplayedSession>(std::move(promoted));
+}
+
+void Promotion::assign_will(broker::PendingWill& will, bool was_connected) {
+  if (will_holder_ != WillHolder::peers && !was_connected) return;
+  const auto silence = std::chrono::ceil<std::chrono::seconds>(context_.config.dead_node_wills).count();
+  if (will_holder_ != WillHolder::nobody || silence == 0) {
+    will.owner = broker::WillOwner::peers;
+    return;
+  }
+  // The client may still be connected to a primary that is only unreachable, and that can refute this will.
+  mqtt::MessageParts parts = will.message->parts();
+  parts.will = mqtt::WillKind::presumed;
+  parts.id = broker::process_tag(replica().primary, replica().included_by);
+  will.message = mqtt::Message::make(parts);
+  will.delay_s = std::max(will.delay_s, static_cast<std::uint32_t>(silence));
 }
 
 void Promotion::begin_sorting() {

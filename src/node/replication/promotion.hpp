@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "node/contract/peer_gate.hpp"
+#include "node/replication/promotion_rules.hpp"
 #include "node/replication/replica_reader.hpp"
 #include "node/replication/replica_reports.hpp"
 #include "node/replication/replica_store.hpp"
@@ -44,8 +45,7 @@ class Promotion {
   bool busy() const { return stage_ != Stage::idle; }
   /// The event loop must not sleep.
   bool has_work() const;
-  /// `owns_wills`: no running node holds the wills of the primary's clients.
-  void begin(ReplicaId id, bool owns_wills);
+  void begin(ReplicaId id, WillHolder will_holder);
   void advance(Now now);
   void handle(const BacklogStaged& m) {
     reader_.handle(m);
@@ -76,6 +76,7 @@ class Promotion {
   void await_slice();
   void resume_sessions(Now now);
   std::shared_ptr<broker::ReplayedSession> prepare(broker::ReplayedSession promoted);
+  void assign_will(broker::PendingWill& will, bool was_connected);
   void advance_reading(Now now);
   void begin_express();
   void take_express(broker::Replayed replayed);
@@ -123,7 +124,7 @@ class Promotion {
   std::deque<std::shared_ptr<broker::ReplayedSession>> unoffered_;
   std::vector<std::shared_ptr<broker::ReplayedSession>> sessions_;  ///< not yet taken by SessionMoves
   std::vector<broker::InboundQos2Record> qos2_records_;
-  bool owns_wills_ = false;
+  WillHolder will_holder_ = WillHolder::peers;
   std::uint64_t promoted_before_ = 0;
   std::uint64_t sessions_promoted_ = 0;
 };

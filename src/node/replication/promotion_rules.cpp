@@ -16,8 +16,8 @@ bool awaits_rival(const StoredReplica& replica, const ReplicationContext& contex
   });
 }
 
-bool replica_owns_wills(const StoredReplica& replica, const cluster::Cluster& cluster,
-                        const ReplicaReports& reports, const FailoverPolicy& failover) {
+WillHolder holder_of_wills(const StoredReplica& replica, const cluster::Cluster& cluster,
+                           const ReplicaReports& reports, const FailoverPolicy& failover) {
   const FailoverPolicy::End end = failover.end_of(replica.primary, replica.included_by);
   const bool is_back = reports.primary_of(replica) != nullptr;
   const bool has_stopped =
@@ -25,7 +25,9 @@ bool replica_owns_wills(const StoredReplica& replica, const cluster::Cluster& cl
               : cluster.said_goodbye(replica.primary) || cluster.membership().was_stopped(replica.primary);
   const bool is_unmet =
       is_back ? end == FailoverPolicy::End::unseen : failover.incarnation_of(replica.primary) == 0;
-  return (has_stopped && !reports.is_outdated(replica)) || (is_unmet && !reports.has_survivor());
+  if (has_stopped && !reports.is_outdated(replica)) return WillHolder::replica;
+  if (!is_unmet || reports.has_survivor()) return WillHolder::peers;
+  return has_stopped ? WillHolder::replica : WillHolder::nobody;
 }
 
 }  // namespace meshmq::node

@@ -12,9 +12,16 @@ namespace meshmq::node {
 bool awaits_rival(const StoredReplica& replica, const ReplicationContext& context,
                   const HeldBackReplicas& held_back);
 
+/// Who has the wills of a promoted replica's clients.
+enum class WillHolder : std::uint8_t {
+  peers,
+  replica,  ///< the primary has stopped, and has published the wills of connected clients
+  nobody,   ///< all nodes may have crashed
+};
+
 /// Peers keep only the wills of a process that they saw fail. A primary that is running has lost its disk,
 /// and the process that wrote the replica decides.
-bool replica_owns_wills(const StoredReplica& replica, const cluster::Cluster& cluster,
-                        const ReplicaReports& reports, const FailoverPolicy& failover);
+WillHolder holder_of_wills(const StoredReplica& replica, const cluster::Cluster& cluster,
+                           const ReplicaReports& reports, const FailoverPolicy& failover);
 
 }  // namespace meshmq::node

@@ -303,9 +303,18 @@ void SessionReplication::peer(const PeerEvent& event, Now now) {
   const auto record = records.find(event.node);
   if (record != records.end() && (record->second.is_member() || record->second.stamp.writer != event.node))
     return;
+  erase_replicas_of(event.node);
+}
+
+void SessionReplication::erase_replicas_of(const std::string& primary) {
   for (auto it = held_.all().begin(); it != held_.all().end();) {
     const auto& [id, replica] = *it++;
-    if (replica.primary == event.node && replica.state == ReplicaInfo::State::detached) held_.erase(id);
+    if (replica.primary != primary || replica.state != ReplicaInfo::State::detached) continue;
+    // A node that is down may have a replica of an earlier term, which it must not promote when it returns.
+    if (const LogPosition& at = replica.position; at.term != 0)
+      replica_reports_.note({{at.log, {primary, at.term, {at.log, at.term - 1, UINT64_MAX}}}}, false);
+    context_.changed = true;
+    held_.erase(id);
   }
 }
 
@@ -498,11 +507,11 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
   const bool due = primary != nullptr ||
                    failover_.allows_promotion(replica.primary,
                                               replica.exact && !replica_reports_.is_outdated(replica), now);
-  const bool able = stage_ == Stage::serving && !ending_ && !promotion_.busy() && replica.is_usable() &&
-                    held_.is_on_disk(replica);
+  const bool able = stage_ == Stage::serving && !ending_ && !promotions_suspended_ && !promotion_.busy() &&
+                    replica.is_usable() && held_.is_on_disk(replica);
   if (!due || !able || !replica_reports_.all_have_reported() || !replica_reports_.is_best(replica)) return;
   if (!awaits_rival(replica, context_, held_back_))
-    promotion_.begin(id, replica_owns_wills(replica, context_.cluster, replica_reports_, failover_));
+    promotion_.begin(id, holder_of_wills(replica, context_.cluster, replica_reports_, failover_));
 }
 
 void SessionReplication::report() {

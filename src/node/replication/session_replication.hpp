@@ -69,6 +69,8 @@ class SessionReplication final : public ControlPart {
 
   /// Asks for this node's own replica to be promoted as soon as its links have closed.
   void request_own_failover() { context_.broadcast(replica_wire::Promote{context_.config.name}); }
+  /// While this node has cut itself off, the silence of the others says nothing about them.
+  void suspend_promotions(bool on) { promotions_suspended_ = on; }
   bool any_durable() const { return replica_reports_.any_durable(); }
   /// Whether that node has reported a working disk.
   bool has_room(const std::string& node) const {
@@ -140,6 +142,7 @@ class SessionReplication final : public ControlPart {
   bool awaits_primary(const std::string& client_id);
   bool may_have(const std::string& node, const ReplicaInfo& replica, const std::string& client_id);
   bool rows_are_missing();
+  void erase_replicas_of(const std::string& primary);
   std::vector<std::uint64_t> duplicate_ids() const;
   void watch_replicas(Now now);
 
@@ -173,6 +176,7 @@ class SessionReplication final : public ControlPart {
   bool interrupted_ = false;  ///< a pause has interrupted a promotion, whose sessions no replica may have
   bool wills_assigned_ = false;
   bool ending_ = false;
+  bool promotions_suspended_ = false;
   bool awaits_disconnections_ = false;
   bool has_room_ = true;
   bool review_due_ = true;
