@@ -43,7 +43,9 @@ class OneOutbox : public PublishCommit {
     exchange_frames(peer);
     std::vector<broker::JournalHint> all;
     for (const Envelope& batch : std::exchange(peer.received, {})) {
-      for (const broker::JournalHint& hint : read_hint_batch(*batch.message).hints) all.push_back(hint);
+      if (batch.message->topic() == "t") continue;
+      for (const broker::JournalHint& hint : read_hint_batch(*batch.message, peer.config.name).hints)
+        all.push_back(hint);
     }
     return all;
   }
@@ -147,6 +149,31 @@ TEST_F(OneOutbox, AHintThatTurnsOutToBeForResidentsGetsANewNumber) {
   place({});
   wait(Duration(200));
   EXPECT_TRUE(stored().late.empty());
+}
+
+TEST_F(OneOutbox, AReplayTellsEachNodeWhatItWasSentDirectly) {
+  lose_b();
+  publish();
+  routes.add("t", c.slot);
+  publish();
+  connect(b);
+  place({.replay_targets = {b.slot, c.slot}});
+  const auto directly_at = [this](Peer& peer) {
+    std::vector<bool> marks;
+    for (const broker::JournalHint& hint : hints_at(peer)) marks.push_back(hint.came_directly);
+    return marks;
+  };
+  EXPECT_EQ(directly_at(b), (std::vector{true, true}));
+  EXPECT_EQ(directly_at(c), (std::vector{false, true}));
+}
+
+TEST_F(OneOutbox, ARestartForgetsWhatWasSentDirectly) {
+  lose_b();
+  publish();
+  restart();
+  connect(b);
+  place({.replay_targets = {b.slot}});
+  EXPECT_FALSE(hints_at(b).at(0).came_directly);
 }
 
 TEST_F(OneOutbox, ACopyWithAnotherTopicHasItsOwnRow) {

@@ -156,6 +156,8 @@ struct JournalHint {
   bool for_residents = false;  ///< it is also for the sessions that are still at that node
   bool unconfirmed = false;    ///< it waits on the link to that node
   bool needs_replay = true;    ///< sessions that have left that node may lack it
+  /// In a replay: the message was also sent to the receiving node, in the order of routing.
+  bool came_directly = false;
 };
 std::string hint_value(const JournalHint& hint);
 /// Reads a `hint` or `handoff` row, after its version.

@@ -17,6 +17,7 @@
 #include "broker/session/outbox_ranges.hpp"
 #include "broker/session/received_messages.hpp"
 #include "broker/session/recent_messages.hpp"
+#include "broker/session/residence.hpp"
 
 namespace meshmq::broker {
 
@@ -76,6 +77,7 @@ struct Arrival {
   FormerOwners former_owners;
   NewSubscriptions new_subscriptions;
   OutboxRanges offered;
+  Residence residence;             ///< only if it has former owners
   std::vector<DedupId> inherited;  ///< until the journal here has them
 };
 

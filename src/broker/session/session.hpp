@@ -93,7 +93,9 @@ struct Session {
   Traffic traffic;                        ///< of the connection, or of the last one that it had here
   ShortText client_id;
 
-  bool clean_start = true;
+  SessionKind kind : 4 = SessionKind::client;
+  bool clean_start : 1 = true;
+  bool attached_here : 1 = false;  ///< a client has connected since it was created, restored or moved here
   bool bridge : 1 = false;  ///< another broker: gets retain flags as published, and not its own messages
   /// A crash, a shutdown or a move ended the last connection, so the client is expected back.
   bool interrupted : 1 = false;
@@ -106,8 +108,9 @@ struct Session {
   std::uint16_t keepalive_s = 0;
   std::uint32_t expiry_s = 0;  ///< expiry_never: no end
   std::uint32_t serial = 0;    ///< tells the sessions of a worker apart, and breaks ties of time
-  SessionKind kind = SessionKind::client;
-  bool attached_here = false;     ///< a client has connected since it was created, restored or moved here
+  /// Changes when a promoted replica goes into use, because its original may live on. Only a replica of the
+  /// same branch is an earlier state of this session.
+  std::uint16_t branch = 0;
   std::uint16_t connections = 0;  ///< counts them on all nodes, and wraps
   ShortText username;
   ShortText peername;  ///< of the last connection
@@ -157,6 +160,14 @@ struct Session {
   CutPtr creation_cut() const {
     if (arrival && arrival->created_after) return arrival->created_after;
     return journal ? journal->created_after.lock() : nullptr;
+  }
+  bool is_dormant() const { return arrival && arrival->former_owners.is_dormant(); }
+  /// A client has connected to the promoted replica, or it is too old to give way to its original.
+  void end_dormancy(std::string_view node) {
+    if (!is_dormant()) return;
+    arrival->former_owners.client_connected();
+    const std::uint64_t step = hash_mix(hash_bytes(node), connection_id()) % UINT16_MAX + 1;
+    branch = static_cast<std::uint16_t>(branch + step);
   }
   /// Frees the memory of a past burst. Called periodically.
   void trim() {

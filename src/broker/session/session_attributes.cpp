@@ -40,6 +40,7 @@ void write_tagged_attributes(ByteWriter& out, const Session& session, const Move
   write_attribute(out, AttributeTag::identity, [&](ByteWriter& w) {
     w.u64(session.id);
     w.u8(static_cast<std::uint8_t>(session.kind));
+    if (session.branch != 0) w.u16(session.branch);
   });
   write_attribute(out, AttributeTag::connection, [&](ByteWriter& w) {
     w.bytes32(session.mountpoint());
@@ -72,6 +73,7 @@ bool read_attribute(AttributeTag tag, std::string_view value, SessionAttributes&
     case AttributeTag::identity:
       attributes.id = r.u64();
       attributes.kind = static_cast<SessionKind>(r.u8());
+      if (!r.at_end()) attributes.branch = r.u16();
       break;
     case AttributeTag::connection:
       attributes.connection = {std::string(r.bytes32()), std::string(r.bytes16()), r.u16(), r.time()};
@@ -136,6 +138,7 @@ SessionAttributes decode_attributes(std::string_view bytes) {
 
 void apply_attributes(const SessionAttributes& attributes, Session& session) {
   session.id = attributes.id;
+  session.branch = attributes.branch;
   // Older versions store no kind.
   session.kind =
       attributes.kind.value_or(is_lane(session.client_id) ? SessionKind::lane : SessionKind::client);

@@ -43,6 +43,7 @@ struct SessionAttributes {
   std::optional<MoveAttributes> move{};
   topic::Attributes client_attributes{};
   OutboxRanges offered{};
+  std::uint16_t branch = 0;  ///< see Session
 };
 
 /// The session must have a zone.

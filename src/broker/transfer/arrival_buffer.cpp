@@ -80,7 +80,7 @@ bool ArrivalBuffer::handle_due(Budget& budget, Now now) {
     buffering_.pop_front();
     if (session == nullptr || !is_due(*session, now) || !is_relayed_to(*session)) continue;
     // No client waits, and a promotion ends by itself, but only once it has detected any second failure.
-    const bool in_promotion = awaits_hints(*session) && session->arrival->former_owners.is_dormant();
+    const bool in_promotion = awaits_hints(*session) && session->is_dormant();
     in_promotion ? begin(*session, now) : drain(*session, now);
   }
   for (; !lingering_.empty() && lingering_.front().first <= now.mono; budget.spend(1)) {
@@ -89,6 +89,7 @@ bool ArrivalBuffer::handle_due(Budget& budget, Now now) {
     if (session != nullptr && session->moving == Moving::settled && is_due(*session, now)) {
       release_held(*session, now);
       drop_cutover(*session);
+      session->end_dormancy(world_.config.node_name);
       session->moving = Moving::none;
       session->arrival.reset();
     }
@@ -109,6 +110,7 @@ bool ArrivalBuffer::skips(Session& session, const mqtt::Message& message) const 
 bool ArrivalBuffer::take_direct(Session& session, const Outgoing& outgoing, Now now) {
   const mqtt::Message& message = *outgoing.message;
   Arrival& arrival = *session.arrival;
+  note_residence(session, outgoing);
   if (arrival.received.contains(outgoing)) {
     if (session.journal) world_.journal.wait_for_original_commit();
     return true;
@@ -128,6 +130,17 @@ bool ArrivalBuffer::take_direct(Session& session, const Outgoing& outgoing, Now 
                                               has_room_for_id(session, world_.config.dedup.unmerged_ids));
   return (remembers && !arrival.received.insert(outgoing)) ||
          (holding_.restored && hold(session, outgoing, now));
+}
+
+/// Messages can pass a session until it has all its routes, and one for a group can come out of order.
+void ArrivalBuffer::note_residence(Session& session, const Outgoing& outgoing) const {
+  Arrival& arrival = *session.arrival;
+  if (arrival.relaying || outgoing.group || arrival.former_owners.empty()) return;
+  const auto lacks_route = [](const SubscriptionRef& ref) { return ref.list->awaits_route(); };
+  if (arrival.residence.covers(*outgoing.message) || !outgoing.message->sequenced() ||
+      std::any_of(session.subscriptions.begin(), session.subscriptions.end(), lacks_route))
+    return;
+  if (!arrival.residence.note(*outgoing.message)) ++world_.metrics.session_dedup_overflow;
 }
 
 void ArrivalBuffer::take_early(Session& session, std::vector<Outgoing> early) {

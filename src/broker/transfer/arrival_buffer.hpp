@@ -77,6 +77,7 @@ class ArrivalBuffer {
     std::uint64_t last_id = 0;  ///< the copies of one message share its bytes
   };
 
+  void note_residence(Session& session, const Outgoing& outgoing) const;
   /// Delivers all copies of the message, unless the journal knows it.
   void deliver(Session& session, Outgoing outgoing, Now now);
   /// For Arrival::buffered.

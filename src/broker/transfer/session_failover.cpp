@@ -48,7 +48,9 @@ void SessionTransfer::follow(const JournalHint& hint, Now now, HintNumber number
     const bool resides =
         hint.for_residents && ((for_this_node && session.journal) || session.kind == SessionKind::lane);
     const bool meant = resides || (session.arrival && session.arrival->former_owners.was_at(hint.node));
-    if (session.arrival && session.arrival->offered.contains(number)) {
+    const bool was_here =
+        hint.came_directly && !resides && session.arrival && session.arrival->residence.covers(*hint.message);
+    if (was_here || (session.arrival && session.arrival->offered.contains(number))) {
       world_.journal.wait_for_original_commit();
     } else if (meant) {
       take_hint(session, std::move(outgoing), now);

@@ -54,9 +54,9 @@ SessionMerger::Unwanted SessionMerger::strip_unwanted(Session& session, Incoming
 
 SessionMerger::Unwanted SessionMerger::strip_if_same_session(Session& session, IncomingSession& incoming) {
   Session& other = *incoming.session;
-  const bool has_gone_on = !session.arrival || !session.arrival->former_owners.is_dormant();
-  if (!is_same_session(session, other) || !has_gone_on || !other.arrival->former_owners.is_dormant())
-    return {};
+  const bool is_its_replica =
+      is_same_session(session, other) && session.branch == other.branch && other.is_dormant();
+  if (!is_its_replica || session.is_dormant()) return {};
   incoming.subscriptions.clear();
   MessageIds dispatched;
   // A session that was promoted here does not know since when it receives what this worker dispatches.
@@ -120,9 +120,11 @@ void SessionMerger::merge_state(Session& session, Session& other, Now now) {
     other.arrival->received.ids().insert(inherited_id.id);
     arrival.inherited.push_back(inherited_id);
   }
+  if (session.is_dormant() && !other.is_dormant()) session.branch = other.branch;
   arrival.former_owners.unite(other.arrival->former_owners);
   note_delivered(session, arrival.received.before_merge());
   session.moving = Moving::arriving;
+  arrival.residence = {};
   arrival.buffering = true;
   arrival.relaying = true;
   if (!is_same_session(session, other)) {

@@ -18,6 +18,35 @@ TEST_F(SessionMergerTest, ItsOwnReplicaUndoesNoUnsubscribeWhateverTheClockOffset
   EXPECT_EQ(resumed(), "");
 }
 
+TEST_F(SessionMergerTest, AReplicaOfItsOriginalAddsWhatThatHasSubscribedToSince) {
+  const auto outdated = replica;
+  h->connect(durable("a")).subscribes("u", 1).vanishes();
+  write();
+  const auto later = disk;
+  start_other_node();
+  replica = outdated;
+  promote();
+  h->connect(durable("a")).vanishes();
+  replica = later;
+  promote();
+  mqtt::MessageParts parts = letter("a");
+  parts.topic = "u";
+  h->delivers(parts);
+  EXPECT_EQ(resumed(), "a");
+}
+
+TEST_F(SessionMergerTest, AReplicaOfAPromotedSessionUndoesNoUnsubscribe) {
+  start_other_node();
+  promote();
+  h->connect(durable("a")).vanishes();
+  write();
+  replica = disk;
+  h->connect(durable("a")).unsubscribes("t").vanishes();
+  promote();
+  h->delivers(letter("a"));
+  EXPECT_EQ(resumed(), "");
+}
+
 TEST_F(SessionMergerTest, AnotherSessionOfTheSameMillisecondAddsItsSubscriptions) {
   start_other_node();
   h->connect(durable("a")).vanishes();

@@ -50,6 +50,7 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
 std::string SessionTransfer::snapshot_for_move(Session& session, Departure departure, Now now) {
   arrivals_.release_held(session, now);
   arrivals_.forget_old_ids(session, now);
+  if (session.arrival) session.arrival->residence = {};
   // Messages dispatched here while the session was elsewhere are recent too, but it has not received them.
   const bool fresh = ArrivalBuffer::is_relayed_to(session);
   if (fresh) {

@@ -3,8 +3,8 @@
 
 #include <string>
 #include <string_view>
-
 #include <vector>
+
 #include "base/bytes.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "node/contract/envelope.hpp"
@@ -25,6 +25,8 @@ class HintBatch {
   void add(const broker::JournalHint& hint) { ByteWriter(payload_).bytes32(hint_value(hint)); }
   /// After the last hint: they have consecutive numbers from `first` on.
   void number(std::uint64_t outbox, std::uint64_t first);
+  /// After number(): for each hint, whether that node also gets the message directly.
+  void mark_direct(std::string_view node, const std::vector<bool>& direct);
   std::size_t bytes() const { return payload_.size(); }
   Envelope envelope() const {
     return {mqtt::Message::make(
@@ -42,6 +44,7 @@ struct ReceivedHints {
   std::uint64_t first = 0;
 };
 
-ReceivedHints read_hint_batch(const mqtt::Message& batch);
+/// `node`: the name of this node.
+ReceivedHints read_hint_batch(const mqtt::Message& batch, std::string_view node = {});
 
 }  // namespace meshmq::node

@@ -134,7 +134,26 @@ Envelope HintReplay::next_batch(const std::string& node, Outbox& box, std::uint6
   const std::uint64_t sender =
       hash_mix(hash_mix(hash_bytes(worker_.config.name), incarnation_), worker_.self.value);
   batch.number(hash_mix(sender, hash_bytes(node)), first);
+  mark_direct(batch, node, box, first, next);
   return batch.envelope();
+}
+
+void HintReplay::mark_direct(HintBatch& batch, const std::string& node, const Outbox& box,
+                             std::uint64_t first, std::uint64_t end) const {
+  const auto mark = [&](std::string_view recipient, const std::function<bool(const Recipients&)>& has_it) {
+    std::vector<bool> direct;
+    for (std::uint64_t number = first; number < end; ++number)
+      direct.push_back(has_it(box.recipients(number)));
+    if (std::ranges::count(direct, true) != 0) batch.mark_direct(recipient, direct);
+  };
+  mark(worker_.config.name, &Recipients::this_node);
+  for (const Slot slot : placement_->replay_targets) {
+    if (!links_.usable(slot)) continue;
+    const std::string& peer = links_.node_of(slot);
+    mark(peer, [&](const Recipients& recipients) {
+      return recipients.peers.contains(slot) || (recipients.target && peer == node);
+    });
+  }
 }
 
 void HintReplay::offer(const Envelope& batch, const std::vector<Slot>& peers, bool here, Now now) {
@@ -158,7 +177,7 @@ std::uint64_t HintReplay::run_of(const ReceivedHints& received) {
 }
 
 void HintReplay::take(const mqtt::Message& wrapped, Now now) {
-  const ReceivedHints received = read_hint_batch(wrapped);
+  const ReceivedHints received = read_hint_batch(wrapped, worker_.config.name);
   broker::HintNumber place{received.outbox, received.first, run_of(received)};
   for (const broker::JournalHint& hint : received.hints) {
     worker_.broker.transfer().follow(hint, now, place);

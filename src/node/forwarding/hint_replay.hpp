@@ -88,6 +88,9 @@ class HintReplay {
   /// Packs hints from `next` on, and advances it.
   Envelope next_batch(const std::string& node, Outbox& box, std::uint64_t& next, std::uint64_t end,
                       Now now) const;
+  /// Tells each node which of the hints from `first` to before `end` it also gets directly.
+  void mark_direct(HintBatch& batch, const std::string& node, const Outbox& box, std::uint64_t first,
+                   std::uint64_t end) const;
   void offer(const Envelope& batch, const std::vector<Slot>& peers, bool here, Now now);
   bool all_have_committed() const;
 

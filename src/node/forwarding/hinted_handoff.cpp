@@ -26,9 +26,21 @@ bool HintedHandoff::enabled() const {
 
 void HintedHandoff::store(const std::string& node, const mqtt::MessagePtr& message,
                           std::uint64_t link_number) {
-  outboxes_.of(node).add(
+  Outbox& box = outboxes_.of(node);
+  box.add(
       {.node = node, .message = message, .unconfirmed = true, .needs_replay = hint_replay_.is_wanted(node)},
       link_number);
+  Recipients& recipients = *box.find_recipients(*message);
+  recipients.this_node = recipients.target = true;
+}
+
+void HintedHandoff::note_recipients(const mqtt::Message& message, const cluster::RouteMatch& match) {
+  for (auto& [node, box] : outboxes_.all()) {
+    Recipients* recipients = box.find_recipients(message);
+    if (recipients == nullptr) continue;
+    recipients->this_node = true;
+    recipients->peers = match.slots;
+  }
 }
 
 void HintedHandoff::restore(broker::JournalHint hint) {
@@ -60,6 +72,7 @@ void HintedHandoff::peer_up(const PeerUp& up, Now now) {
 }
 
 void HintedHandoff::peer_gone(Slot slot) {
+  for (auto& [node, box] : outboxes_.all()) box.forget_recipients();
   std::erase_if(peers_, [&](const auto& item) {
     if (item.second.slot != slot) return false;
     outboxes_.of(item.first).confirm_before(UINT64_MAX);

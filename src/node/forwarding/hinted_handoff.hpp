@@ -59,6 +59,8 @@ class HintedHandoff {
   /// empty.
   void save_for_stale_routes(const std::vector<std::string>& stale_before);
   bool keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now);
+  /// Tells the hints that were just written for this message where else it has gone.
+  void note_recipients(const mqtt::Message& message, const cluster::RouteMatch& match);
   /// All that another node needs to take over.
   std::vector<broker::JournalHint> copies();
   /// Erases hints that are acknowledged or too old, and offers overdue ones for replay.

@@ -131,6 +131,15 @@ broker::JournalHint Outbox::offer(std::uint64_t number) {
   return {0, entry.hint.node, entry.hint.message, entry.hint.for_residents};
 }
 
+Recipients* Outbox::find_recipients(const mqtt::Message& message) {
+  const auto found = entries_.empty() ? entries_.end() : entries_.find(outbox_key(message));
+  return found == entries_.end() ? nullptr : &found->second.recipients;
+}
+
+void Outbox::forget_recipients() {
+  for (auto& [key, entry] : entries_) entry.recipients = {.this_node = entry.recipients.this_node};
+}
+
 void Outbox::end_replay_before(std::uint64_t number, bool park) {
   for (; first_number_ < number; ++first_number_) {
     Entry& entry = *replay_.front();

@@ -13,8 +13,17 @@
 #include <vector>
 
 #include "broker/journal/session_journal.hpp"
+#include "cluster/routing/slot.hpp"
 
 namespace meshmq::node {
+
+/// The nodes that also get a hint's message directly, so that their sessions can skip its replay: see
+/// broker::Residence. They are not stored, because a restart can change the order on a link.
+struct Recipients {
+  bool this_node = false;
+  bool target = false;  ///< the node of the outbox, which may have no slot yet
+  cluster::SlotSet peers{};
+};
 
 /// A message is one journal row, which lasts until its node has confirmed it (HintedHandoff) and the sessions
 /// that have left that node have it (HintReplay). Either can come first. Thread rule: one owner.
@@ -52,6 +61,13 @@ class Outbox {
   std::uint64_t end_number() const { return first_number_ + replay_.size(); }
   /// The hint as sessions receive it.
   broker::JournalHint offer(std::uint64_t number);
+  /// Null: the message is not here.
+  Recipients* find_recipients(const mqtt::Message& message);
+  const Recipients& recipients(std::uint64_t number) const {
+    return replay_[number - first_number_]->recipients;
+  }
+  /// For when a link is dropped with its messages.
+  void forget_recipients();
   /// With `park`, the hints are kept for the node's own sessions until unpark(), and do not count in bytes().
   void end_replay_before(std::uint64_t number, bool park);
   void unpark();
@@ -62,6 +78,7 @@ class Outbox {
   struct Entry {
     broker::JournalHint hint;
     std::uint64_t number = 0;  ///< its last place in replay_
+    Recipients recipients{};
     bool offered = false;
   };
   struct Unconfirmed {

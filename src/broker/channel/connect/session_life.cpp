@@ -91,7 +91,7 @@ void SessionLife::attach(Session& session, Channel& channel, Now now) {
   session.peername = std::exchange(channel.peer->name, std::string());
   if (!channel.peer->identified()) channel.peer = nullptr;
   session.connected_at = now.wall;
-  if (session.arrival) session.arrival->former_owners.client_connected();
+  session.end_dormancy(world_.config.node_name);
   session.disconnected_at = 0;
   session.traffic = channel.auth ? channel.auth->traffic : Traffic{};
   ++session.traffic.packets_received;  // CONNECT
@@ -271,8 +271,7 @@ bool SessionLife::take_apart_ended(Budget& budget, Now) {
 }
 
 bool SessionLife::outlives_expiry(const Session& session, Now now) const {
-  const bool is_replica = session.arrival && session.arrival->former_owners.is_dormant();
-  return keeps_expired_ && session.journal && !is_replica && session.has_expired(now.mono) &&
+  return keeps_expired_ && session.journal && !session.is_dormant() && session.has_expired(now.mono) &&
          now.mono < session.expires_at() + world_.config.message_lateness_max;
 }
 

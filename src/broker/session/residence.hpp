@@ -1,0 +1,39 @@
+#pragma once
+// Since when a session has been on its node, in terms of message IDs.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <vector>
+
+#include "broker/session/watermarks.hpp"
+#include "mqtt/message.hpp"
+
+namespace meshmq::broker {
+
+/// The first ID of each sequence that has reached the session directly. Links keep the order of a sequence,
+/// so the session was there for all later messages too. It is cleared when the session leaves or is
+/// merged, and is not stored. Forgetting an ID loses no message.
+class Residence {
+ public:
+  static constexpr std::size_t sequences_max = Watermarks::sequences_max;
+
+  bool covers(const mqtt::Message& message) const {
+    const auto above = std::ranges::upper_bound(first_ids_, message.id());
+    return message.sequenced() && above != first_ids_.begin() &&
+           message.id() - *std::prev(above) < MessageCut::span;
+  }
+  /// False: there is no room for another sequence.
+  bool note(const mqtt::Message& message) {
+    if (!message.sequenced() || covers(message)) return true;
+    if (first_ids_.size() == sequences_max) return false;
+    first_ids_.insert(std::ranges::upper_bound(first_ids_, message.id()), message.id());
+    return true;
+  }
+
+ private:
+  std::vector<std::uint64_t> first_ids_;  ///< ascending
+};
+
+}  // namespace meshmq::broker

@@ -1,0 +1,62 @@
+// A session gets a message directly, and then as a hint for a node that it has left.
+
+#include <gtest/gtest.h>
+
+#include "broker/testing/moving_fixture.hpp"
+
+namespace meshmq::broker::testing {
+namespace {
+
+class ReturnedSession : public MovingSession {
+ protected:
+  ReturnedSession() { leave_and_return(); }
+  void leave_and_return() {
+    arrives(exported());
+    transfer().arrival_over("a", h->now);
+  }
+  void replay(std::string_view payload, bool came_directly = true) {
+    transfer().follow({.node = h->config.node_name,
+                       .message = mqtt::Message::make(letter(payload)),
+                       .came_directly = came_directly},
+                      h->now);
+  }
+};
+
+// Nothing has delivered "c" in these tests, so that its ID cannot be the reason for skipping it.
+TEST_F(ReturnedSession, TakesOnlyTheHintsFromBeforeItsReturn) {
+  h->delivers(letter("b"));
+  for (const char* payload : {"a", "c"}) replay(payload);
+  EXPECT_EQ(resumed(), "ba");
+}
+
+TEST_F(ReturnedSession, TakesAHintThatWasNotSentToItsNode) {
+  h->delivers(letter("b"));
+  replay("c", false);
+  EXPECT_EQ(resumed(), "bc");
+}
+
+TEST_F(ReturnedSession, TakesTheHintsAfterLeavingAgain) {
+  h->delivers(letter("b"));
+  leave_and_return();
+  replay("c");
+  EXPECT_EQ(resumed(), "bc");
+}
+
+TEST_F(ReturnedSession, TakesTheHintsAfterAMerge) {
+  h->delivers(letter("b"));
+  promote();
+  replay("c");
+  EXPECT_EQ(resumed(), "bc");
+}
+
+TEST_F(ReturnedSession, CountsTheSequencesThatItCannotRemember) {
+  mqtt::MessageParts parts = letter("a");
+  for (std::size_t i = 0; i <= Residence::sequences_max; ++i) {
+    parts.id += 2 * MessageCut::span;
+    h->delivers(parts);
+  }
+  EXPECT_EQ(h->broker.metrics().session_dedup_overflow, 1U);
+}
+
+}  // namespace
+}  // namespace meshmq::broker::testing
