@@ -163,7 +163,7 @@ void Device::handle(const mqtt::Publish& packet) {
 
 void Device::handle(const mqtt::Ack& packet) {
   if (packet.type == mqtt::PacketType::pubrel) {
-    unreleased_.erase(packet.packet_id);
+    if (const auto released = unreleased_.extract(packet.packet_id)) listener_.released(released.mapped());
     return send(mqtt::Ack{.type = mqtt::PacketType::pubcomp, .packet_id = packet.packet_id});
   }
   const auto sent = find(packet.packet_id);

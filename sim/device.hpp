@@ -24,6 +24,7 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
     std::function<void()> connected = [] {};
     std::function<void()> subscribed = [] {};
     std::function<void(MessageId)> retransmitted = [](MessageId) {};
+    std::function<void(MessageId)> released = [](MessageId) {};  ///< by the broker's PUBREL
   };
   /// What the next CONNECT and SUBSCRIBE ask for.
   struct Settings {

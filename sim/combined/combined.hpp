@@ -150,6 +150,7 @@ class Combined final : public Scenario {
   Ledger::Subscriptions existing_subscriptions() const;
   void acknowledged(const Client& client, MessageId message);
   void received(const Client& client, MessageId message, bool retained);
+  void released(const std::string& client_id, MessageId message);
   void check_will(const Client& receiver, MessageId message);
   void record(const Client& client, MessageId message, Ledger::Subscriptions subscription);
   void bound_latency(const Client& client, std::string_view what, Micros since, Micros limit);

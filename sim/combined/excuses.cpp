@@ -18,6 +18,8 @@ constexpr Micros tail_time = 5_s;
 constexpr Micros write_retry_time = 1_s;
 /// A member keeps the row of a message for this time after giving it back to its group.
 constexpr Micros give_back_time = 1_s;
+/// A rule's copy of a message can wait this long for the simulated hook server to recover.
+constexpr Micros hook_retry_time = 2_s;
 constexpr Excuse two_sessions = "a client has two sessions";
 constexpr unsigned unreachable = Outage::down | Outage::partition | Outage::disk_stall;
 
@@ -248,6 +250,9 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
       return outage.affects(hop.from) || outage.affects(hop.to);
     };
     const bool overdue = hop.span.end - hop.span.begin > forwarding_time;
+    const bool was_given_back = hop.span.begin > acceptance_of(entry).end;
+    if (was_given_back && was_interrupted(hop.from, {hop.span.begin, hop.span.begin + give_back_time}))
+      return true;
     return (overdue && history_.any(unreachable | Outage::slow_link, hop.span, is_of_link)) ||
            was_interrupted(hop.to, {hop.span.begin, std::max(hop.span.begin, delivery.at)});
   };
@@ -281,8 +286,16 @@ bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
   // The owner of a bridge's message is unknown, and failures of other nodes can make an owner pause.
   const bool any_outage_counts = entry.sent_to.empty() || plan_.config.pauses_minority();
   const unsigned failures = unreachable | Outage::disk_full;
-  return history_.any(failures, {due, delivery.at + commit_time}, takes_part) &&
+  const Micros copied = delivery.at + (plan_.hooks && plan_.republishing ? hook_retry_time : 0);
+  return history_.any(failures, {due, copied + commit_time}, takes_part) &&
          (any_outage_counts || history_.any(failures, {entry.published_at}, disturbs_owner));
+}
+
+bool Excuses::stays_away_from(const std::string& client_id, const Outage& outage) const {
+  const Span when = outage.span.widened(0, tail_time);
+  return std::ranges::any_of(history_.session(client_id).stays, [&](const SessionHistory::Stay& stay) {
+    return stay.node != outage.node && stay.span.contains(when.begin) && stay.span.contains(when.end);
+  });
 }
 
 /// Only its ID identifies such a message. One that was simply buffered has a number in its outbox.
@@ -298,7 +311,13 @@ bool Excuses::took_two_paths(const Delivery& delivery) const {
     return tail.overlaps(accepted) ||
            (move.begin < accepted.end && history_.any(Outage::partition, tail, prolongs));
   };
-  if (entry.retransmitted || std::ranges::any_of(history_.session(delivery.session).moves, relays))
+  const auto meets_replay = [&](Span move) {
+    return std::ranges::any_of(
+        trails_.of(delivery.message).bufferings,
+        [&](const Trail::Buffering& buffering) { return buffering.span.overlaps(move); });
+  };
+  const std::vector<Span>& moves = history_.session(delivery.session).moves;
+  if (entry.retransmitted || std::ranges::any_of(moves, relays) || std::ranges::any_of(moves, meets_replay))
     return true;
   const auto routes_again = [&](const std::string& node) { return was_interrupted(node, routing_of(entry)); };
   const auto is_replayed = [&](const Trail::Buffering& buffering) {
@@ -310,10 +329,11 @@ bool Excuses::took_two_paths(const Delivery& delivery) const {
   const unsigned delays = unreachable | Outage::slow_link | Outage::disk_full;
   return history_.any(delays, accepted.widened(1_s, 0), [&](const Outage& cause) {
     const auto is_another = [&](const Outage& other) { return &other != &cause; };
-    // A message for a session that runs elsewhere is both sent and buffered.
+    // A session that stays where it is can tell which hints it has also received directly.
     const bool only_buffered =
         cause.kind == Outage::crash && cause.span.begin < accepted.begin &&
-        history_.session(delivery.session).was_on(cause.node, {accepted.end, accepted.end});
+        (history_.session(delivery.session).was_on(cause.node, {accepted.end, accepted.end}) ||
+         stays_away_from(delivery.session, cause));
     return !only_buffered || history_.any(unreachable, cause.span, is_another);
   });
 }
@@ -332,7 +352,8 @@ bool Excuses::may_return_after_drop(const Delivery& delivery) const {
     };
     return buffering.span.contains(delivery.at) && std::ranges::any_of(session.stays, has_left);
   };
-  return droppable && (history_.any(Outage::down | Outage::disk_stall, when, is_of_session) ||
+  const bool resent = ledger_.entries()[delivery.message].retransmitted;
+  return droppable && (resent || history_.any(Outage::down | Outage::disk_stall, when, is_of_session) ||
                        std::ranges::any_of(trails_.of(delivery.message).bufferings, follows_session));
 }
 
@@ -376,6 +397,7 @@ Excuse Excuses::for_duplicate(const Delivery& delivery) const {
            (plan_.config.session_copies == 0 || history_.any(Outage::down, doubled));
   };
   if (std::ranges::any_of(history_.session(delivery.session).doubled, takes_copy)) return two_sessions;
+  if (had_two_sessions(delivery.session, {delivery.at, delivery.released_at}, true)) return two_sessions;
   return of_sessions(delivery, {delivery.at, delivery.at});
 }
 
@@ -400,6 +422,11 @@ Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const 
   const bool switched = entry.sent_to.size() > 1 || entry.sent_to != ledger_.entries()[later].sent_to;
   if (switched && buffers_are_not_merged(delivery))
     return "a publisher switches nodes while messages are buffered";
+  // The publisher's first session can still have the earlier message.
+  const Ledger::Entry& overtaker = ledger_.entries()[later];
+  const Span resending{overtaker.published_at, overtaker.last_sent_at};
+  if (switched && overtaker.retransmitted && had_two_sessions(entry.publication.publisher, resending, true))
+    return two_sessions;
   if (failed_with_buffer(delivery)) return "a node fails before it has delivered its buffer";
   if (move_was_interrupted(delivery.session, when)) return "a failure in the middle of a move or failover";
   // A session that its client has never used repeats nothing, but it holds messages back.
@@ -409,16 +436,22 @@ Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const 
 Excuse Excuses::for_new_session(Span connecting) const {
   if (plan_.nodes == 1) return {};
   if (plan_.config.pauses_minority()) {
-    const bool forgotten = history_.any(Outage::down, connecting, [&](const Outage& one) {
-      return history_.any(Outage::down, one.span,
-                          [&](const Outage& other) { return other.node != one.node; });
+    // A replica would take the place of a node that has paused.
+    const unsigned absent = Outage::down | (plan_.config.session_copies == 0 ? Outage::partition : 0U);
+    const bool forgotten = history_.any(absent, connecting, [&](const Outage& one) {
+      return history_.any(Outage::down, one.span, [&](const Outage& other) {
+        return other.node != one.node || one.kind == Outage::partition;
+      });
     });
-    return forgotten ? "the majority has restarted without the session's node" : "";
+    return forgotten ? "a node has restarted without the session's node" : "";
   }
   const bool excused =
       history_.any(splits(), connecting) || history_.any(Outage::down, connecting, [&](const Outage& one) {
         const auto of_replica = [&](const Outage& other) { return other.node != one.node; };
-        return plan_.config.session_copies == 0 ||
+        const auto is_complete = [&](const SessionHistory::Stay& replica) {
+          return replica.span.contains(one.span.begin);
+        };
+        return std::ranges::none_of(history_.replicas(one.node), is_complete) ||
                history_.any(unreachable | Outage::disk_full, one.span.widened(commit_time, 0), of_replica);
       });
   return excused ? "the first session is unreachable" : "";

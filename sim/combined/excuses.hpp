@@ -16,8 +16,9 @@ struct Delivery {
   std::string client;
   std::string session;  ///< that queued the message: the client's own, or the lane of a work queue
   Micros at = 0;
-  Micros subscribed_at = 0;  ///< the time of the SUBACK
-  std::string group{};       ///< the filter, if it is that of a shared or exclusive subscription
+  Micros released_at = Span::open;  ///< the time of the PUBREL, until which the session has the message
+  Micros subscribed_at = 0;         ///< the time of the SUBACK
+  std::string group{};              ///< the filter, if it is that of a shared or exclusive subscription
   bool small_queue = false;
   bool once = false;     ///< it is promised exactly once
   bool ordered = false;  ///< it is promised in order
@@ -61,6 +62,8 @@ class Excuses {
   bool failed_with_buffer(const Delivery& delivery) const;
   bool buffers_are_not_merged(const Delivery& delivery) const;
   bool group_was_disturbed(const Delivery& delivery) const;
+  /// The session is on one other node, from the beginning of the outage until the hints are replayed.
+  bool stays_away_from(const std::string& client_id, const Outage& outage) const;
   bool took_two_paths(const Delivery& delivery) const;
   bool may_return_after_drop(const Delivery& delivery) const;
   bool fell_due_in_failure(const Delivery& delivery) const;

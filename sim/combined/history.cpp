@@ -95,7 +95,11 @@ std::set<std::string> History::holders(const std::string& client_id) const {
 void History::update_stays(SessionHistory& history, const std::set<std::string>& nodes) const {
   for (SessionHistory::Stay& stay : history.stays) {
     if (stay.span.end != Span::open || nodes.contains(stay.node)) continue;
-    const bool has_left = is_serving(universe_.find(stay.node));
+    // A node that has restarted answers requests for sessions before it accepts clients.
+    const auto process = universe_.find(stay.node);
+    const bool is_starting =
+        process != nullptr && !process->control().ready() && !process->control().paused();
+    const bool has_left = is_serving(process) || (is_starting && !nodes.empty());
     if (has_left || !nodes.empty()) stay.span.end = now();
     if (has_left && !is_open(history.moves)) history.moves.push_back({now()});
   }

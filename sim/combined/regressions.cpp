@@ -6,6 +6,7 @@
 
 #include "sim/combined/combined.hpp"
 #include "sim/combined/interrupted_moves.hpp"
+#include "sim/combined/long_buffers.hpp"
 #include "sim/combined/maintenance.hpp"
 #include "sim/combined/minority.hpp"
 #include "sim/combined/troubles.hpp"
@@ -440,20 +441,6 @@ void keep_moving(Combined& run) {
   }
 }
 
-/// More messages are buffered than a session remembers IDs, and then it fails over or returns.
-template <bool Failover>
-void buffer_many(Combined& run) {
-  const std::string node = run.node_of(0);
-  run.stop_publishing();
-  run.wait(2_s);
-  run.power_off(node, 16_s);
-  run.wait(9_s);
-  for (const char* topic : {"t/0", "t/1"}) run.submit_many({topic, mqtt::QoS::exactly_once}, 200);
-  run.wait(1_s);
-  if (Failover) run.visit(0, node_after(run, node, 1), true);
-  run.wait(7_s);
-}
-
 std::vector<Regression> maintenance_regressions() {
   return {
       {"power_loss_during_move", {{"qos2"}, "losses", 3, 2}, lose_power_during_move},
@@ -463,8 +450,10 @@ std::vector<Regression> maintenance_regressions() {
       {"stop_during_resumption", {{"exclusive", "qos2"}, "crashes", 1}, stop_during_resumption},
       {"ids_after_removal", {{"qos2"}, "losses", 3}, outlast_removal},
       {"new_identifier_after_move", {{"resubscribe", "qos2"}, "none", 3}, keep_moving},
-      {"long_buffer_at_failover", {{"few_ids"}, "losses", 3, 1}, buffer_many<true>},
-      {"long_buffer_at_restart", {{"few_ids"}, "losses", 3, 0}, buffer_many<false>},
+      {"long_buffer_at_failover", {{"few_ids"}, "losses", 3, 1}, fail_over_with_long_buffer},
+      {"long_buffer_at_restart", {{"few_ids"}, "losses", 3, 0}, restart_with_long_buffer},
+      {"long_buffer_after_return", {{"few_ids"}, "losses", 3, 0}, return_before_long_buffer},
+      {"long_buffer_after_leaving", {{"few_ids"}, "losses", 3, 0}, leave_before_long_buffer},
       {"handover_on_narrow_links",
        {{"pause_minority"}, "maintenance", 3, 1},
        maintain<&Maintenance::hand_over_large_queues>},

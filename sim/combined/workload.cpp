@@ -31,7 +31,8 @@ void Combined::add_client(const ClientPlan& plan) {
       [this, id](const std::string& what) { violated(id + " " + what); },
       [this, &client] { connected(client); },
       [this, &client] { client.subscribed_at = std::min(client.subscribed_at, scheduler.now_us()); },
-      [this, &client](MessageId message) { ledger_.retransmit(message, client.node, scheduler.now_us()); }};
+      [this, &client](MessageId message) { ledger_.retransmit(message, client.node, scheduler.now_us()); },
+      [this, id](MessageId message) { released(id, message); }};
   const bool v5 = plan.role == ClientPlan::Role::transient || random_.percent(50);
   client.device =
       std::make_shared<Device>(id, v5 ? mqtt::Version::v5 : mqtt::Version::v3_1_1, plan.filter, listener);
@@ -259,6 +260,13 @@ void Combined::record(const Client& client, MessageId message, Ledger::Subscript
        .small_queue = client.plan.small_queue,
        .once = !job && publication.qos == mqtt::QoS::exactly_once,
        .ordered = !shared && publication.is_ordered()});
+}
+
+void Combined::released(const std::string& client_id, MessageId message) {
+  const auto delivery = std::find_if(deliveries_.rbegin(), deliveries_.rend(), [&](const Delivery& one) {
+    return one.message == message && one.client == client_id;
+  });
+  if (delivery != deliveries_.rend()) delivery->released_at = scheduler.now_us();
 }
 
 /// The other side of a partition may presume the client dead, and tell its own subscribers and rules.
