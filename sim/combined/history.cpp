@@ -26,7 +26,8 @@ bool SessionHistory::was_on(const std::string& node, Span when) const {
 }
 
 bool SessionHistory::client_stayed(Span when) const {
-  return std::ranges::count_if(visits, [&](const Stay& visit) { return visit.span.overlaps(when); }) == 1;
+  return std::ranges::count_if(visits, [&](const Stay& visit) { return visit.span.overlaps(when); }) == 1 &&
+         std::ranges::none_of(renewals, [&](Micros time) { return when.contains(time); });
 }
 
 void History::visit(const std::string& client_id, const std::string& node) {
@@ -116,6 +117,11 @@ void History::locate(const std::string& client_id) {
   update_stays(history, nodes);
   if (nodes.size() > 1) return second_session(client_id);
   if (is_open(history.doubled) && !any(~Outage::slowness, {now()})) history.doubled.back().end = now();
+}
+
+void History::new_session(const std::string& client_id) {
+  sessions_[client_id].renewals.push_back(now());
+  second_session(client_id);
 }
 
 void History::second_session(const std::string& client_id) {

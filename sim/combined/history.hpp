@@ -51,8 +51,11 @@ struct SessionHistory {
   std::vector<Span> moves;
   /// The client had two sessions: from the outage that caused it until their merge.
   std::vector<Span> doubled;
+  /// When the client was given a new session, although it had one.
+  std::vector<Micros> renewals;
 
   bool was_on(const std::string& node, Span when) const;
+  /// The client has used one session, on one node.
   bool client_stayed(Span when) const;
 };
 
@@ -71,7 +74,7 @@ class History {
   void locate(const std::string& client_id);
   void visit(const std::string& client_id, const std::string& node);
   /// The client was given a new session, although it has one.
-  void second_session(const std::string& client_id);
+  void new_session(const std::string& client_id);
 
   /// These nodes have a complete replica of the node's journal from now on.
   void set_replicas(const std::string& node, const std::vector<std::string>& replica_nodes);
@@ -88,6 +91,7 @@ class History {
  private:
   Micros now() const { return universe_.scheduler.now_us(); }
   void poll();
+  void second_session(const std::string& client_id);
   bool has_recovered(const Outage& outage) const;
   std::set<std::string> holders(const std::string& client_id) const;
   void update_stays(SessionHistory& history, const std::set<std::string>& nodes) const;

@@ -102,7 +102,7 @@ void Combined::lost_session(Client& client) {
   const Excuse excuse = excuses_.for_new_session({client.connecting_since, scheduler.now_us()});
   excuse.empty() ? violated(id + " lost its session")
                  : note(fmt::format("{} begins a new session: {}", id, excuse));
-  history_.second_session(id);
+  history_.new_session(id);
   client.subscribed_at = client.second.change.end = client.second.held.begin = Span::open;
 }
 

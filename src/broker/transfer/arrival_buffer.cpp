@@ -135,12 +135,13 @@ bool ArrivalBuffer::take_direct(Session& session, const Outgoing& outgoing, Now 
 /// Messages can pass a session until it has all its routes, and one for a group can come out of order.
 void ArrivalBuffer::note_residence(Session& session, const Outgoing& outgoing) const {
   Arrival& arrival = *session.arrival;
-  if (arrival.relaying || outgoing.group || arrival.former_owners.empty()) return;
-  const auto lacks_route = [](const SubscriptionRef& ref) { return ref.list->awaits_route(); };
-  if (arrival.residence.covers(*outgoing.message) || !outgoing.message->sequenced() ||
-      std::any_of(session.subscriptions.begin(), session.subscriptions.end(), lacks_route))
+  const mqtt::Message& message = *outgoing.message;
+  if (outgoing.group || arrival.former_owners.empty() || !message.sequenced() ||
+      arrival.residence.covers(message))
     return;
-  if (!arrival.residence.note(*outgoing.message)) ++world_.metrics.session_dedup_overflow;
+  const auto lacks_route = [](const SubscriptionRef& ref) { return ref.list->awaits_route(); };
+  if (std::any_of(session.subscriptions.begin(), session.subscriptions.end(), lacks_route)) return;
+  if (!arrival.residence.note(message)) ++world_.metrics.session_dedup_overflow;
 }
 
 void ArrivalBuffer::take_early(Session& session, std::vector<Outgoing> early) {
