@@ -1,6 +1,6 @@
 """Messages for a stopped node, beside the programs in MESHMQ_EARLIER_BIN. Run by `make upgrade-test`."""
 
-from harness import BIN, main
+from harness import BIN, main, wait_running
 from durability.test_durable import sleeper
 from durability.test_failover import wait_for_replica
 from upgrades.test_upgrade import EARLIER, MixedCluster
@@ -10,8 +10,8 @@ SESSIONS_STAY = {"cluster.handover_wait": "0s", "cluster.session_copies": 0}
 
 
 class BufferedMessages(MixedCluster):
-    def stopped_subscriber(self, member):
-        (away,) = self.cluster_of([EARLIER], SESSIONS_STAY)
+    def stopped_subscriber(self, member, settings=None):
+        (away,) = self.cluster_of([EARLIER], SESSIONS_STAY | (settings or {}))
         away.ctl("cluster", "join", member.name)
         sleeper(away)
         away.stop()
@@ -43,6 +43,35 @@ class BufferedMessages(MixedCluster):
             getattr(holder, end)()
             self.assertTrue(successor.client("resident", clean=False).session_present)
             self.expect_each_once(away, successor)
+
+    def upgrade_in_turn(self, mode):
+        """Each node buffers messages before and after its upgrade, also for a session that moves with them."""
+        settings = {"cluster.partition_handling": mode}
+        nodes = self.cluster_of([EARLIER] * 4, settings)
+        away = self.stopped_subscriber(nodes[0], settings)
+        sleeper(nodes[0], "mover")
+        sent = []
+        for number, node in enumerate(nodes):
+            for upgraded in (False, True):
+                if upgraded:
+                    self.switch(node, BIN)
+                    wait_running(nodes, [away])
+                batch = [f"{number} {upgraded} {payload}" for payload in PAYLOADS]
+                node.client(f"publisher {number} {upgraded}").publish_all("q", batch, qos=2)
+                sent += batch
+        away.programs = BIN
+        readers = [away.start().client("sleeper", clean=False), nodes[1].client("mover", clean=False)]
+        for reader in readers:
+            self.assertCountEqual(reader.receive_payloads(len(sent)), sent)
+        nodes[0].client("last").publish("q", "end", qos=2)
+        for reader in readers:
+            self.assertEqual(reader.receive_payloads(1), ["end"])
+
+    def test_a_rolling_upgrade_with_keep_serving(self):
+        self.upgrade_in_turn("keep_serving")
+
+    def test_a_rolling_upgrade_with_pause_minority(self):
+        self.upgrade_in_turn("pause_minority")
 
 
 if __name__ == "__main__":
