@@ -38,13 +38,14 @@ void ClusterLeave::tick(Now now) {
     lanes_.reset();
     deadline_ = now.mono + node_.config.handover_wait;
   }
-  if (node_.succession.hand_over()) return leave(now);
+  if (hand_over_hints(now)) return leave(now);
   if (deadline_ <= now.mono) refuse("buffered messages");
 }
 
 OperationId ClusterLeave::end() {
   lanes_.reset();
   node_.succession.reset();
+  on_end();
   node_.moves.decline_offers(node_.evacuation.status().what == Shedding::evacuation);
   return *std::exchange(operation_, std::nullopt);
 }

@@ -34,6 +34,10 @@ class ClusterLeave final : public ControlPart {
 
   /// See SessionReplication::promote_held_replicas().
   std::function<bool()> awaits_promotion;
+  /// To be polled: see Succession::hand_over().
+  std::function<bool(Now)> hand_over_hints;
+  /// The node leaves now, or has refused to.
+  std::function<void()> on_end;
 
   /// Ends in ControlPorts::operation_done().
   void begin(OperationId operation, Now now);

@@ -81,7 +81,12 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   clean_stop.awaits_replicas = [this] { return copies.awaits_disconnections(); };
   copies.on_movable = std::bind_front(&SessionSpread::after_failover, &evacuation.spread());
   leave.awaits_promotion = [this] { return copies.promote_held_replicas(); };
-  clean_stop.hand_over_hints = [this] { return succession.hand_over(); };
+  clean_stop.hand_over_hints = [this](Now at) {
+    return messages.delayed().suspend(at) && succession.hand_over();
+  };
+  leave.hand_over_hints = clean_stop.hand_over_hints;
+  leave.on_end = [this] { messages.delayed().resume(); };
+  messages.delayed().is_expected_back = std::bind_front(&SessionReplication::may_start_later, &copies);
   store_limit.replica_nodes = [this] { return copies.streams().chosen(); };
   succession.is_needed = [this] { return copies.any_durable(); };
   succession.has_room = [this](const std::string& node) { return copies.has_room(node); };

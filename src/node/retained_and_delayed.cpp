@@ -75,8 +75,7 @@ void RetainedAndDelayed::handle(const DelayRequest& m, Now now) {
 }
 
 void RetainedAndDelayed::tick(Now now) {
-  // A node that has closed its links cannot learn what the others have published, nor tell them.
-  if (!delayed_.any_due(now) || submissions_.paused() || cluster_.is_shutting_down()) return;
+  if (!delayed_.any_due(now) || submissions_.paused()) return;
   delayed_.tick(
       cluster_status(config_.name, cluster_).running_nodes, cluster_.membership().alone(),
       [&](const mqtt::MessagePtr& message, const std::string& key) { publish_delayed(message, key, now); },

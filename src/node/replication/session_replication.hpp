@@ -71,6 +71,11 @@ class SessionReplication final : public ControlPart {
   void request_own_failover() { context_.broadcast(replica_wire::Promote{context_.config.name}); }
   /// While this node has cut itself off, the silence of the others says nothing about them.
   void suspend_promotions(bool on) { promotions_suspended_ = on; }
+  /// All nodes have restarted, and this member has not done so yet.
+  bool may_start_later(const std::string& node) {
+    return stage_ != Stage::off && !replica_reports_.has_survivor() &&
+           failover_.is_expected_back(node, now_) && context_.config.dead_node_wills != Duration(0);
+  }
   bool any_durable() const { return replica_reports_.any_durable(); }
   /// Whether that node has reported a working disk.
   bool has_room(const std::string& node) const {

@@ -91,7 +91,7 @@ bool Delayed::any_due(Now now) const {
 
 void Delayed::tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish,
                    Now now) {
-  if (!unadjusted_.empty() || (!alone && now.mono - started_ < meeting_time)) return;
+  if (suspended_at_ || !unadjusted_.empty() || (!alone && now.mono - started_ < meeting_time)) return;
   std::size_t count = publishing_.size();
   const bool first = running_nodes.empty() || running_nodes.front() == config_.name;
   const WallMillis last = now.wall + clocks_.behind();
@@ -107,7 +107,7 @@ void Delayed::tick(const std::vector<std::string>& running_nodes, bool alone, co
       const bool left_alone =
           !std::binary_search(running_nodes.begin(), running_nodes.end(), waiting->node) &&
           due + grace.count() <= now.wall;
-      if (!first || !left_alone) continue;
+      if (!first || !left_alone || is_expected_back(waiting->node)) continue;
     }
     ++count;
     publishing_.insert(key);
@@ -121,6 +121,11 @@ void Delayed::published(const std::string& key, bool committed, Now now) {
   if (committed) return write_(key, {}, now);
   refused_.insert(key);
   retry_at_ = now.mono + retry_pause;
+}
+
+bool Delayed::suspend(Now now) {
+  if (!suspended_at_) suspended_at_ = now.mono;
+  return publishing_.empty() || *suspended_at_ + drain_time <= now.mono;
 }
 
 void Delayed::clock_stepped(WallMillis by) {

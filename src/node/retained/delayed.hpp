@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <list>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -44,6 +45,7 @@ class Delayed {
   static constexpr Duration grace = std::chrono::seconds(3);
   /// After a start, a node waits this long for the others' rows: they may have published already.
   static constexpr Duration meeting_time = std::chrono::seconds(5);
+  static constexpr Duration drain_time = std::chrono::seconds(1);
 
   /// Writes a row of rows() cluster-wide; an empty value deletes it.
   using Write = std::function<void(std::string_view key, std::string_view value, Now now)>;
@@ -61,6 +63,12 @@ class Delayed {
   void tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish, Now now);
   /// Answer to Publish. The row is erased only if the message is `committed`; otherwise it is tried again.
   void published(const std::string& key, bool committed, Now now);
+  /// Before this node stops or leaves: publishes nothing more until resume(). To be polled. True: no message is
+  /// both published and still stored, which would make another node repeat it, or `drain_time` is over.
+  bool suspend(Now now);
+  void resume() { suspended_at_.reset(); }
+  /// A member that may be about to start, and whose rows here may be outdated. Its messages are left to it.
+  std::function<bool(const std::string& node)> is_expected_back = [](const std::string&) { return false; };
   /// A cheap test of whether tick() may have work.
   bool any_due(Now now) const;
 
@@ -93,6 +101,7 @@ class Delayed {
   std::set<std::string> refused_;     ///< of those: not tried again before retry_at_
   std::list<Unadjusted> unadjusted_;
   TimePoint retry_at_{};
+  std::optional<TimePoint> suspended_at_;
   const TimePoint started_;
   const TakersClocks clocks_;
 };

@@ -79,6 +79,18 @@ TEST_F(DelayedTest, ComesWhenItIsTimeFromTheNodeThatTookIt) {
   EXPECT_EQ(a_->size() + b_->size(), 0U);
 }
 
+TEST_F(DelayedTest, ASuspensionWaitsBrieflyForWhatIsBeingPublished) {
+  b_->add(message("t"), now_.wall, now_);
+  b_->tick(
+      running_, false, [](const mqtt::MessagePtr&, const std::string&) {}, now_);
+  EXPECT_FALSE(b_->suspend(now_));
+  b_->add(message("u", 2), now_.wall, now_);
+  EXPECT_EQ(pass(Delayed::drain_time), "");
+  EXPECT_TRUE(b_->suspend(now_));
+  b_->resume();
+  EXPECT_EQ(pass(1ms), "b u\n");
+}
+
 TEST_F(DelayedTest, IsTheSameMessageWithALifetimeThatBegins) {
   b_->add(message("t", 7), now_.wall + 100'000, now_);
   pass(100s);

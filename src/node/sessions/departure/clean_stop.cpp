@@ -94,7 +94,7 @@ void CleanStop::advance(Now now) {
   }
   if (stage_ == Stage::handover && handover_.advance(now)) stage_ = Stage::hints;
   if (stage_ == Stage::hints &&
-      (hand_over_hints() || since_ + config_.handover_wait + hints_wait <= now.mono))
+      (hand_over_hints(now) || since_ + config_.handover_wait + hints_wait <= now.mono))
     stage_ = Stage::copies;
   if (stage_ == Stage::copies && may_close_links(now)) {
     enter(Stage::links, now);

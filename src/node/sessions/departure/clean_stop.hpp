@@ -51,7 +51,7 @@ class CleanStop final : public ControlPart {
         handover_(config, cluster, moves_, log) {}
 
   /// See Succession::hand_over().
-  std::function<bool()> hand_over_hints = [] { return true; };
+  std::function<bool(Now)> hand_over_hints = [](Now) { return true; };
   /// Whether other nodes still depend on the replicas held here.
   std::function<bool()> is_needed = [] { return false; };
   std::function<void()> on_clients_gone = [] {};
