@@ -14,6 +14,7 @@
 #include "broker/contract/home_worker.hpp"
 #include "broker/delivery/dispatcher.hpp"
 #include "broker/delivery/shared_dispatch.hpp"
+#include "broker/transfer/session_transfer.hpp"
 #include "node/contract/slow_down.hpp"
 #include "node/forwarding/handover_wire.hpp"
 #include "node/queues/lease_wire.hpp"
@@ -355,6 +356,7 @@ void WorkerRouting::handle_stranded_signal(std::string_view payload) {
 // ---------------------------------------------------------------- confirmations
 
 void WorkerRouting::committed(WorkerAcks::Sender sender) {
+  if (sender.kind == SenderKind::barrier) return worker_.broker.transfer().arrivals().end_barrier();
   if (sender.kind == SenderKind::late) return hint_replay_.committed_here();
   if (sender.kind == SenderKind::group_hint) return shared_.hints().committed(sender.id);
   sender.kind == SenderKind::link ? links_.committed(sender.id) : waits_.committed(sender.id);

@@ -142,6 +142,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void inherit_hints(const mqtt::Message& handover);
   void stop_waiting_for_silent_nodes();
   void tick_hints();
+  void send_barrier();
 
   const WorkerContext worker_;
   const cluster::RouteReader& routes_;

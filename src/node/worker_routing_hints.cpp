@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/channel/publish/publishing.hpp"
+#include "broker/transfer/session_transfer.hpp"
 #include "node/worker_routing.hpp"
 
 namespace meshmq::node {
@@ -173,7 +174,17 @@ void WorkerRouting::handle(const PlacementChanged& m, Now now) {
   if (!too_early_) handoff_.tick(now);
 }
 
+/// The acknowledgements of an empty batch follow everything that the other workers have matched so far.
+void WorkerRouting::send_barrier() {
+  broker::ArrivalBuffer& arrivals = worker_.broker.transfer().arrivals();
+  if (!worker_acks_.is_asking() || !arrivals.begin_barrier()) return;
+  worker_acks_.begin({WorkerAcks::Sender::Kind::barrier});
+  to_workers(HintBatch(now_.wall).envelope());
+  if (!worker_acks_.end()) arrivals.end_barrier();
+}
+
 void WorkerRouting::tick_hints() {
+  send_barrier();
   if (hint_replay_.unflushed().take_barrier_wanted()) worker_.ports.to_control(FlushBarrierWanted{});
   shared_.replay_unmatched(!routes_are_unknown(), now_,
                            [this](cluster::RouteMatch& match) { queues_.skip_consumers(match); });

@@ -12,12 +12,28 @@
 
 namespace meshmq::broker {
 
-/// The first ID of each sequence that has reached the session directly. Links keep the order of a sequence,
-/// so the session was there for all later messages too. It is cleared when the session leaves or is
+/// The first ID of each sequence that has reached the session directly. Links and mailboxes keep the order of a
+/// sequence, so the session was there for all later messages too. It is cleared when the session leaves or is
 /// merged, and is not stored. Forgetting an ID loses no message.
+///
+/// A message proves this only if it was matched after the session's routes were in place. Older ones can wait
+/// in the worker's mailbox, so a barrier must have passed through it since.
 class Residence {
  public:
   static constexpr std::size_t sequences_max = Watermarks::sequences_max;
+
+  void await_routes(std::uint64_t token) {
+    *this = {};
+    routes_ = token;
+  }
+  /// False: a later request for routes is still open.
+  bool await_barrier(std::uint64_t token, std::uint64_t barrier) {
+    if (token == routes_) barrier_ = barrier;
+    return token == routes_;
+  }
+  /// For a session whose routes are restored before any message is matched.
+  void begin() { barrier_ = 0; }
+  bool has_begun(std::uint64_t barriers_passed) const { return barrier_ <= barriers_passed; }
 
   bool covers(const mqtt::Message& message) const {
     const auto above = std::ranges::upper_bound(first_ids_, message.id());
@@ -34,6 +50,8 @@ class Residence {
 
  private:
   std::vector<std::uint64_t> first_ids_;  ///< ascending
+  std::uint64_t routes_ = 0;
+  std::uint64_t barrier_ = UINT64_MAX;
 };
 
 }  // namespace meshmq::broker

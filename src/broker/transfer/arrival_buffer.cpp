@@ -132,16 +132,23 @@ bool ArrivalBuffer::take_direct(Session& session, const Outgoing& outgoing, Now 
          (holding_.restored && hold(session, outgoing, now));
 }
 
-/// Messages can pass a session until it has all its routes, and one for a group can come out of order.
+/// A message for a group can come out of order.
 void ArrivalBuffer::note_residence(Session& session, const Outgoing& outgoing) const {
-  Arrival& arrival = *session.arrival;
-  const mqtt::Message& message = *outgoing.message;
-  if (outgoing.group || arrival.former_owners.empty() || !message.sequenced() ||
-      arrival.residence.covers(message))
+  Residence& residence = session.arrival->residence;
+  if (outgoing.group || session.arrival->former_owners.empty() || !residence.has_begun(barriers_passed_))
     return;
-  const auto lacks_route = [](const SubscriptionRef& ref) { return ref.list->awaits_route(); };
-  if (std::any_of(session.subscriptions.begin(), session.subscriptions.end(), lacks_route)) return;
-  if (!arrival.residence.note(message)) ++world_.metrics.session_dedup_overflow;
+  if (!residence.note(*outgoing.message)) ++world_.metrics.session_dedup_overflow;
+}
+
+void ArrivalBuffer::routes_done(Session& session, SubscribeToken token) {
+  if (!session.arrival || session.arrival->former_owners.empty()) return;
+  if (session.arrival->residence.await_barrier(token.value, barriers_begun_ + 1)) barrier_wanted_ = true;
+}
+
+bool ArrivalBuffer::begin_barrier() {
+  if (barriers_begun_ != barriers_passed_ || !std::exchange(barrier_wanted_, false)) return false;
+  ++barriers_begun_;
+  return true;
 }
 
 void ArrivalBuffer::take_early(Session& session, std::vector<Outgoing> early) {

@@ -50,6 +50,13 @@ class ArrivalBuffer {
   /// The message was routed before all subscriptions that match it, which may have newer ones by now.
   bool predates_subscriptions(Session& session, const mqtt::Message& message) const;
 
+  // --- barriers, which tell a Residence when to begin
+  /// The routes that `token` has requested for the session are in place.
+  void routes_done(Session& session, SubscribeToken token);
+  /// True: the caller sends a message through every other worker and back, and then calls end_barrier().
+  [[nodiscard]] bool begin_barrier();
+  void end_barrier() { barriers_passed_ = barriers_begun_; }
+
   /// While on, restored sessions collect their messages in HeldMessages.
   void hold_for_restored(bool on, Now now);
   void release_held(Session& session, Now now);
@@ -91,6 +98,9 @@ class ArrivalBuffer {
   World& world_;
   Holding holding_;
   bool handling_due_ = false;
+  bool barrier_wanted_ = false;
+  std::uint64_t barriers_begun_ = 0;
+  std::uint64_t barriers_passed_ = 0;
   /// When arriving sessions stop buffering, unless they have arrived again since.
   std::deque<std::pair<TimePoint, std::string>> buffering_;
   /// When completed arrivals are forgotten, because no late copy can come any more.

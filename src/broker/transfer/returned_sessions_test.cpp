@@ -10,6 +10,10 @@ namespace {
 class ReturnedSession : public MovingSession {
  protected:
   ReturnedSession() { leave_and_return(); }
+  void pass_barrier() {
+    ASSERT_TRUE(transfer().arrivals().begin_barrier());
+    transfer().arrivals().end_barrier();
+  }
   void leave_and_return() {
     arrives(exported());
     transfer().arrival_over("a", h->now);
@@ -24,25 +28,47 @@ class ReturnedSession : public MovingSession {
 
 // Nothing has delivered "c" in these tests, so that its ID cannot be the reason for skipping it.
 TEST_F(ReturnedSession, TakesOnlyTheHintsFromBeforeItsReturn) {
+  pass_barrier();
   h->delivers(letter("b"));
   for (const char* payload : {"a", "c"}) replay(payload);
   EXPECT_EQ(resumed(), "ba");
 }
 
+TEST_F(ReturnedSession, TrustsNoMessageThatMayBeOlderThanItsRoutes) {
+  ASSERT_TRUE(transfer().arrivals().begin_barrier());
+  h->delivers(letter("b"));
+  transfer().arrivals().end_barrier();
+  replay("c");
+  EXPECT_EQ(resumed(), "bc");
+}
+
+TEST_F(ReturnedSession, TrustsNoBarrierThatBeganBeforeItsRoutes) {
+  ASSERT_TRUE(transfer().arrivals().begin_barrier());
+  leave_and_return();
+  transfer().arrivals().end_barrier();
+  h->delivers(letter("b"));
+  replay("c");
+  EXPECT_EQ(resumed(), "bc");
+}
+
 TEST_F(ReturnedSession, TakesAHintThatWasNotSentToItsNode) {
+  pass_barrier();
   h->delivers(letter("b"));
   replay("c", false);
   EXPECT_EQ(resumed(), "bc");
 }
 
 TEST_F(ReturnedSession, TakesTheHintsAfterLeavingAgain) {
+  pass_barrier();
   h->delivers(letter("b"));
   leave_and_return();
+  pass_barrier();
   replay("c");
   EXPECT_EQ(resumed(), "bc");
 }
 
 TEST_F(ReturnedSession, TakesTheHintsAfterAMerge) {
+  pass_barrier();
   h->delivers(letter("b"));
   promote();
   replay("c");
@@ -50,6 +76,7 @@ TEST_F(ReturnedSession, TakesTheHintsAfterAMerge) {
 }
 
 TEST_F(ReturnedSession, CountsTheSequencesThatItCannotRemember) {
+  pass_barrier();
   mqtt::MessageParts parts = letter("a");
   for (std::size_t i = 0; i <= Residence::sequences_max; ++i) {
     parts.id += 2 * MessageCut::span;

@@ -70,6 +70,7 @@ bool SessionTransfer::routes_done(SubscribeToken token) {
   adopting_.erase(it);
   if (Session* session = world_.sessions.find(client_id)) {
     for (const SubscriptionRef& ref : session->subscriptions) ref.list->route_known(token);
+    arrivals_.routes_done(*session, token);
   }
   world_.node.sessions.adopted(client_id);
   return true;

@@ -10,6 +10,16 @@
 
 namespace meshmq::broker {
 
+namespace {
+
+/// While direct messages are held back, hints go ahead of them. Skipping only some would change their order.
+bool has_received_directly(const Session& session, const JournalHint& hint) {
+  return hint.came_directly && session.arrival && !session.arrival->buffering &&
+         session.arrival->residence.covers(*hint.message);
+}
+
+}  // namespace
+
 bool SessionTransfer::stage(const std::shared_ptr<const ReplayedSession>& replayed, BacklogId backlog,
                             SubscriptionStaging::Done done) {
   const std::string_view client_id = replayed->session->client_id;
@@ -48,9 +58,8 @@ void SessionTransfer::follow(const JournalHint& hint, Now now, HintNumber number
     const bool resides =
         hint.for_residents && ((for_this_node && session.journal) || session.kind == SessionKind::lane);
     const bool meant = resides || (session.arrival && session.arrival->former_owners.was_at(hint.node));
-    const bool was_here =
-        hint.came_directly && !resides && session.arrival && session.arrival->residence.covers(*hint.message);
-    if (was_here || (session.arrival && session.arrival->offered.contains(number))) {
+    if ((!resides && has_received_directly(session, hint)) ||
+        (session.arrival && session.arrival->offered.contains(number))) {
       world_.journal.wait_for_original_commit();
     } else if (meant) {
       take_hint(session, std::move(outgoing), now);

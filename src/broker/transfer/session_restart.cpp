@@ -77,6 +77,7 @@ void SessionTransfer::restore(std::span<ReplayedSession> sessions, Duration grac
     resume_timers(session, grace, now);
     add_subscriptions(session, incoming.subscriptions, token, filters);
     for (const SubscriptionRef& ref : session.subscriptions) ref.list->route_known(token);
+    session.arrival->residence.begin();
     if (grace > Duration(0)) session.inflight.diverge(world_.random.next());
     if (incoming.attributes.packet_ids_uncertain) replayed.state->qos2_ids = std::make_unique<Qos2Ids>();
     world_.journal.reopen(session, std::move(replayed.state), replayed.dedup_ids);

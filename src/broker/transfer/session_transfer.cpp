@@ -278,6 +278,7 @@ void SessionTransfer::subscribe_all(Session& session, const IncomingSession& inc
   add_subscriptions(session, incoming.subscriptions, token, filters);
   if (filters.empty() && !incoming.staged) return world_.node.sessions.adopted(session.client_id);
   adopting_[token] = session.client_id;
+  session.arrival->residence.await_routes(token.value);
   world_.node.router.subscribe(token, std::move(filters));
 }
 

@@ -22,7 +22,7 @@ class WorkerAcks {
  public:
   /// The party that waits for a message's commit.
   struct Sender {
-    enum class Kind : std::uint8_t { nobody, publisher, link, worker, late, group_hint };
+    enum class Kind : std::uint8_t { nobody, publisher, link, worker, late, group_hint, barrier };
     Kind kind = Kind::nobody;
     std::uint64_t id = 0;  ///< token, frame or acknowledgement
     std::uint16_t worker = 0;
@@ -33,6 +33,7 @@ class WorkerAcks {
       : worker_(worker), committed_(std::move(committed)) {}
 
   void set_asking(bool on) { asking_ = on; }
+  bool is_asking() const { return asking_; }
   void begin(Sender sender) {
     sender_ = sender;
     current_ = 0;
