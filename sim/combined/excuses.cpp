@@ -105,7 +105,8 @@ const SessionHistory::Stay* Excuses::queued_at_once(const Delivery& delivery) co
       // A relayed copy can be delivered long before a slow link has carried this one.
       const bool is_stuck =
           hop.span.end - delivery.at > forwarding_time && history_.any(Outage::slow_link, hop.span);
-      return hop.to == stay.node && hop.group.empty() && !is_stuck && is_there_until(hop.span.end);
+      return hop.to == stay.node && hop.group.empty() && hop.span.begin <= delivery.at && !is_stuck &&
+             is_there_until(hop.span.end);
     };
     if (entry.sent_to.contains(stay.node)
             ? is_there_until(entry.acknowledged_at)
@@ -260,10 +261,12 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
     return (buffering.target == delivery.group || buffering.is_for_any_group()) &&
            was_interrupted(buffering.node, buffering.span.widened(0, give_back_time));
   };
+  // PUBREL follows the commit of the client's PUBREC.
+  const Micros held_until = std::max(delivery.at, delivery.released_at - commit_time);
   const auto in_session = [&](const SessionHistory::Stay& stay) {
     return stay.span.overlaps({entry.published_at, delivery.at}) &&
            was_interrupted(stay.node, {std::max(stay.span.begin, entry.published_at),
-                                       std::min(stay.span.end, delivery.at)});
+                                       std::min(stay.span.end, held_until)});
   };
   return std::ranges::any_of(entry.sent_to, at_origin) || std::ranges::any_of(trail.hops, on_link) ||
          std::ranges::any_of(trail.bufferings, in_buffer) ||
@@ -274,8 +277,11 @@ bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Micros due = entry.published_at + (plan_.clocks ? 0 : entry.publication.delay_s * 1_s);
   const auto takes_part = [&](const Outage& outage) {
-    // A node that was down before the message came has no part in it.
-    return (outage.kind & Outage::down) == 0 || outage.span.begin + 5_s > entry.published_at;
+    const auto is_another = [&](const Outage& other) { return other.node != outage.node; };
+    // A node that was down before the message came has no part in it, unless it is needed for a majority.
+    return (outage.kind & Outage::down) == 0 || outage.span.begin + 5_s > entry.published_at ||
+           (plan_.config.pauses_minority() &&
+            history_.any(Outage::down, {entry.published_at, delivery.at}, is_another));
   };
   // A delayed message is published once if the node that accepted it keeps serving, with all its links.
   const auto disturbs_owner = [&](const Outage& outage) {
@@ -291,9 +297,15 @@ bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
          (any_outage_counts || history_.any(failures, {entry.published_at}, disturbs_owner));
 }
 
-bool Excuses::stays_away_from(const std::string& client_id, const Outage& outage) const {
+bool Excuses::can_skip_hint(const Delivery& delivery, const Outage& outage) const {
+  // What was sent before the node's silence was noticed is stored without its other recipients.
+  const Span accepted = acceptance_of(ledger_.entries()[delivery.message]);
+  const auto is_in_vain = [&](const Trail::Hop& hop) {
+    return hop.to == outage.node && accepted.contains(hop.span.begin);
+  };
+  if (std::ranges::any_of(trails_.of(delivery.message).hops, is_in_vain)) return false;
   const Span when = outage.span.widened(0, tail_time);
-  return std::ranges::any_of(history_.session(client_id).stays, [&](const SessionHistory::Stay& stay) {
+  return std::ranges::any_of(history_.session(delivery.session).stays, [&](const SessionHistory::Stay& stay) {
     return stay.node != outage.node && stay.span.contains(when.begin) && stay.span.contains(when.end);
   });
 }
@@ -333,8 +345,17 @@ bool Excuses::took_two_paths(const Delivery& delivery) const {
     const bool only_buffered =
         cause.kind == Outage::crash && cause.span.begin < accepted.begin &&
         (history_.session(delivery.session).was_on(cause.node, {accepted.end, accepted.end}) ||
-         stays_away_from(delivery.session, cause));
+         can_skip_hint(delivery, cause));
     return !only_buffered || history_.any(unreachable, cause.span, is_another);
+  });
+}
+
+/// A disk that hangs keeps the message in the replica, even if its session moves on. They are merged later.
+bool Excuses::stayed_in_stalled_replica(const Delivery& delivery) const {
+  const Span unconfirmed{delivery.at, delivery.at + commit_time};
+  return history_.any(Outage::disk_stall, unconfirmed, [&](const Outage& stall) {
+    return unconfirmed.contains(stall.span.begin) &&
+           history_.session(delivery.session).was_on(stall.node, unconfirmed);
   });
 }
 
@@ -389,7 +410,8 @@ Excuse Excuses::for_duplicate(const Delivery& delivery) const {
       history_.any(Outage::disk_stall | Outage::disk_full, accepted, ends_in_failure) &&
       history_.any(Outage::down, {accepted.begin}, of_publisher))
     return "a publisher leaves a slow disk, whose node fails";
-  if (history_.dropped_ids() && took_two_paths(delivery)) return "a bound on message IDs is reached";
+  if (history_.dropped_ids() && (took_two_paths(delivery) || stayed_in_stalled_replica(delivery)))
+    return "a bound on message IDs is reached";
   // A new session does not know what the first one has delivered.
   const auto takes_copy = [&](Span doubled) {
     return doubled.overlaps({delivery.at, last_copy(delivery)}) &&

@@ -63,8 +63,9 @@ class Excuses {
   bool buffers_are_not_merged(const Delivery& delivery) const;
   bool group_was_disturbed(const Delivery& delivery) const;
   /// The session is on one other node, from the beginning of the outage until the hints are replayed.
-  bool stays_away_from(const std::string& client_id, const Outage& outage) const;
+  bool can_skip_hint(const Delivery& delivery, const Outage& outage) const;
   bool took_two_paths(const Delivery& delivery) const;
+  bool stayed_in_stalled_replica(const Delivery& delivery) const;
   bool may_return_after_drop(const Delivery& delivery) const;
   bool fell_due_in_failure(const Delivery& delivery) const;
   Excuse of_sessions(const Delivery& delivery, Span when) const;

@@ -132,11 +132,11 @@ bool ArrivalBuffer::take_direct(Session& session, const Outgoing& outgoing, Now 
          (holding_.restored && hold(session, outgoing, now));
 }
 
-/// A message for a group can come out of order.
+/// A message for a group can come out of order, and so can one of QoS 0 when its link has been reconnected.
 void ArrivalBuffer::note_residence(Session& session, const Outgoing& outgoing) const {
   Residence& residence = session.arrival->residence;
-  if (outgoing.group || session.arrival->former_owners.empty() || !residence.has_begun(barriers_passed_))
-    return;
+  if (outgoing.group || outgoing.message->qos() == mqtt::QoS::at_most_once) return;
+  if (session.arrival->former_owners.empty() || !residence.has_begun(barriers_passed_)) return;
   if (!residence.note(*outgoing.message)) ++world_.metrics.session_dedup_overflow;
 }
 

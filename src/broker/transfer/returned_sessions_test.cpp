@@ -51,6 +51,15 @@ TEST_F(ReturnedSession, TrustsNoBarrierThatBeganBeforeItsRoutes) {
   EXPECT_EQ(resumed(), "bc");
 }
 
+TEST_F(ReturnedSession, TrustsNoMessageOfQos0) {
+  pass_barrier();
+  mqtt::MessageParts late = letter("b");
+  late.qos = mqtt::QoS::at_most_once;
+  h->delivers(late);
+  replay("c");
+  EXPECT_TRUE(resumed().ends_with('c'));
+}
+
 TEST_F(ReturnedSession, TakesAHintThatWasNotSentToItsNode) {
   pass_barrier();
   h->delivers(letter("b"));

@@ -255,6 +255,7 @@ void HintedHandoff::expire_unsent(const std::string& node, Now now) {
   Outbox& box = outboxes_.of(node);
   while (const mqtt::Message* message = box.oldest_unconfirmed()) {
     if (is_member && message->created_at() >= oldest) return;
+    box.find_recipients(*message)->target = false;
     box.confirm_oldest();
     discards_.add(broker::Discard::unmet_node);
   }
