@@ -44,7 +44,7 @@ meshmq_sim_test(restarts SEEDS 60 OPTIONS --restarts)
 meshmq_sim_test(combined SEEDS 1000 OPTIONS --combined --min-checked 80)
 meshmq_sim_test(combined FIXED 19609 OPTIONS --combined --without few_ids,small_budget)
 meshmq_sim_test(late_import FIXED 1081 OPTIONS --combined)
-meshmq_sim_test(rare_failures FIXED 7147 8774 9314 11156 12280 13900 15208 15575 16207 19256 OPTIONS --combined)
+meshmq_sim_test(rare_failures FIXED 2837 4516 7147 8774 9314 11156 12280 13900 15208 15575 16207 19256 OPTIONS --combined)
 meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish,qos2,wills)
 meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all)
 # These scenarios depend on a race that only some seeds meet.

@@ -175,6 +175,13 @@ bool Excuses::move_was_interrupted(const std::string& client_id, Span when) cons
   const SessionHistory& session = history_.session(client_id);
   const auto interrupted_failover = [&](const SessionHistory::Stay& stay) {
     const Span arrival{stay.span.begin - relay_time, stay.span.begin + relay_time};
+    const auto cuts_off_new_node = [&](const Outage& cut) { return cut.affects(stay.node); };
+    const auto is_of_former_node = [&](const Outage& failure) {
+      return failure.node != stay.node && session.was_on(failure.node, {stay.span.begin, stay.span.begin});
+    };
+    if (arrival.overlaps(when) && history_.any(splits(), arrival, cuts_off_new_node) &&
+        history_.any(Outage::crash, arrival, is_of_former_node))
+      return true;
     return arrival.overlaps(when) && history_.any(Outage::crash, arrival, [&](const Outage& second) {
       const auto is_first = [&](const Outage& first) { return &first != &second; };
       return arrival.contains(second.span.begin) &&
@@ -197,6 +204,17 @@ bool Excuses::move_was_interrupted(const std::string& client_id, Span when) cons
       return true;
     return move.overlaps(when) &&
            (history_.any(splits(), move) || history_.any(Outage::crash, move, begins_in(move)));
+  });
+}
+
+/// The message was on a slow link to the former node for longer than a move waits for it.
+bool Excuses::outlasted_move(const Delivery& delivery) const {
+  return std::ranges::any_of(trails_.of(delivery.message).hops, [&](const Trail::Hop& hop) {
+    const auto is_overtaken = [&](Span move) {
+      return hop.span.contains(move.end) && hop.span.end - move.end > 3_s;
+    };
+    return history_.any(Outage::slow_link, hop.span) &&
+           std::ranges::any_of(history_.session(delivery.session).moves, is_overtaken);
   });
 }
 
@@ -264,7 +282,12 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
   // PUBREL follows the commit of the client's PUBREC.
   const Micros held_until = std::max(delivery.at, delivery.released_at - commit_time);
   const auto in_session = [&](const SessionHistory::Stay& stay) {
-    return stay.span.overlaps({entry.published_at, delivery.at}) &&
+    // A move to a node whose disk hangs is never committed, so the former owner keeps the session too.
+    const auto never_commits = [&](const Outage& stall) {
+      return stall.node == stay.node && stay.span.begin > entry.published_at;
+    };
+    if (!stay.span.overlaps({entry.published_at, delivery.at})) return false;
+    return history_.any(Outage::disk_stall, {stay.span.begin, stay.span.begin}, never_commits) ||
            was_interrupted(stay.node, {std::max(stay.span.begin, entry.published_at),
                                        std::min(stay.span.end, held_until)});
   };
@@ -450,7 +473,8 @@ Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const 
   if (switched && overtaker.retransmitted && had_two_sessions(entry.publication.publisher, resending, true))
     return two_sessions;
   if (failed_with_buffer(delivery)) return "a node fails before it has delivered its buffer";
-  if (move_was_interrupted(delivery.session, when)) return "a failure in the middle of a move or failover";
+  if (move_was_interrupted(delivery.session, when) || outlasted_move(delivery))
+    return "a failure in the middle of a move or failover";
   // A session that its client has never used repeats nothing, but it holds messages back.
   return had_two_sessions(delivery.session, when, false) ? two_sessions : of_sessions(delivery, when);
 }

@@ -57,6 +57,7 @@ class Excuses {
   bool failed_with_replica(const std::string& client_id, Span when) const;
   bool had_healthy_replica(const std::string& node, Span when) const;
   bool move_was_interrupted(const std::string& client_id, Span when) const;
+  bool outlasted_move(const Delivery& delivery) const;
   /// Whether an outage that passes `test` has made the message wait on the node that accepted it.
   bool was_buffered(const Delivery& delivery, const History::Test& test) const;
   bool failed_with_buffer(const Delivery& delivery) const;

@@ -406,6 +406,7 @@ bool SessionReplication::rows_are_missing() {
 void SessionReplication::write_rows(Now now) {
   if (stage_ == Stage::off) return;
   now_ = now;
+  failover_.advance(now);
   if (context_.journal.size() != 0 && !replica_reports_.any_durable()) context_.changed = true;
   if (stage_ != Stage::serving) settle(now);
   streams_.advance(now);

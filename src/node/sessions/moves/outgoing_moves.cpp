@@ -316,12 +316,15 @@ void OutgoingMoves::tick(Now now) {
   std::set<std::string> complete;
   std::set<std::string> ready;
   std::set<std::string> stalled;
+  // Under pause_minority a silent node is fenced, so a late barrier means that messages are on a slow link.
+  const Duration barrier_wait =
+      context_.ports.refuses_second_session() ? MoveTimeouts::catch_up_wait : MoveTimeouts::settle_wait;
   for (auto& [client_id, out] : exports_) {
     if (out.phase == Phase::waiting && !context_.arrivals.is_behind(client_id, now)) ready.insert(client_id);
     const Duration age = now.mono - out.since;
     if (out.phase == Phase::streaming && age >= MoveTimeouts::page_wait) stalled.insert(client_id);
     if (out.phase == Phase::sent && age >= MoveTimeouts::adopt_wait) out.phase = Phase::adopted;
-    if (out.phase == Phase::adopted && age >= MoveTimeouts::settle_wait) {
+    if (out.phase == Phase::adopted && age >= barrier_wait) {
       if (out.awaits_commit)
         unflushed = std::max(
             unflushed, out.flush_barrier != 0 ? out.flush_barrier : context_.ports.request_flush_barrier());
