@@ -175,11 +175,11 @@ bool Excuses::move_was_interrupted(const std::string& client_id, Span when) cons
   const SessionHistory& session = history_.session(client_id);
   const auto interrupted_failover = [&](const SessionHistory::Stay& stay) {
     const Span arrival{stay.span.begin - relay_time, stay.span.begin + relay_time};
-    const auto cuts_off_new_node = [&](const Outage& cut) { return cut.affects(stay.node); };
+    const auto stalls_new_node = [&](const Outage& cut) { return cut.affects(stay.node); };
     const auto is_of_former_node = [&](const Outage& failure) {
       return failure.node != stay.node && session.was_on(failure.node, {stay.span.begin, stay.span.begin});
     };
-    if (arrival.overlaps(when) && history_.any(splits(), arrival, cuts_off_new_node) &&
+    if (arrival.overlaps(when) && history_.any(splits() | Outage::disk_full, arrival, stalls_new_node) &&
         history_.any(Outage::crash, arrival, is_of_former_node))
       return true;
     return arrival.overlaps(when) && history_.any(Outage::crash, arrival, [&](const Outage& second) {
