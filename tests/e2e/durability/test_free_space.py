@@ -157,6 +157,8 @@ class SmallDisk(Volumes):
         count = self.fill()
         for node in others:
             self.take_space(node, 20 * MB)
+        # A flush may have ended the first shortage, and an idle node measures its space only when it writes.
+        self.publisher.puback_code("commands", "to be replicated")
         self.assertRegex(wait_alarm(primary, ALARM), "of the replica node .*client 'backend'")
         for node in others:
             subprocess.run(["mount", "-o", "remount,size=900m", node.data], check=True)
