@@ -164,34 +164,30 @@ LogOutputOptions log_options(const config::Config& config, bool to_console) {
 using Report = std::function<void(const std::string&)>;
 
 /// Runs a node until it is told to stop. `ready` is called once it has started, with a warning if it refuses
-/// clients; `failed` if it does not start.
-int run_node(const Options& options, Configured configured, bool to_console, const Report& ready,
-             const Report& failed) {
+/// clients. Returns the exit status, or why it does not start.
+Result<int> start_and_run(const Options& options, Configured configured, bool to_console,
+                          const Report& ready) {
   std::signal(SIGPIPE, SIG_IGN);
   config::Loaded& loaded = configured.loaded;
   const OwnLines lines(loaded.config);
   raise_descriptor_limit(lines);
   reserve_descriptors();
-  const auto fail_with = [&](const std::string& why) {
-    failed(why);
-    return exit_failure;
-  };
   const auto data = DataDir::open(loaded.config.data_dir);
-  if (!data) return fail_with(data.error().message);
+  if (!data) return tl::unexpected<Error>(data.error());
   const LogOutputOptions logging = log_options(loaded.config, to_console);
   report_crashes(*data, logging);
   const auto log = LogOutput::open(logging);
-  if (!log) return fail_with(log.error().message);
+  if (!log) return tl::unexpected<Error>(log.error());
   for (const std::string& line : describe_sources(configured.request, loaded)) (*log)->announce(line);
   log_unclean_shutdown(*data, Logger(log->get()));
   const auto recorded =
       record_upgrade(*data, configured.upgrade, configured.request.saved.pinned, Logger(log->get()));
-  if (!recorded) return fail_with(recorded.error().message);
+  if (!recorded) return tl::unexpected<Error>(recorded.error());
   log_closed_dashboard(loaded, Logger(log->get()));
   for (const std::string& warning : loaded.warnings) Logger(log->get()).warning("{}", warning);
 
   const auto records = ProcessRecords::open(**log, loaded.config);
-  if (!records) return fail_with(records.error().message);
+  if (!records) return tl::unexpected<Error>(records.error());
   NodeProcess process({.config = std::move(loaded.config),
                        .request = std::move(configured.request),
                        .settings = std::move(loaded.merged),
@@ -200,13 +196,13 @@ int run_node(const Options& options, Configured configured, bool to_console, con
                       *data, **log, **records);
   if (const auto started = process.start(); !started) {
     data->remove(config::RunFile::name);
-    return fail_with(started.error().message);
+    return tl::unexpected<Error>(started.error());
   }
   const std::string pid_file = options.pid_file.value_or("");
   if (!pid_file.empty()) {
     if (const auto written = replace_file(pid_file, fmt::format("{}\n", ::getpid()), 0644); !written) {
       data->remove(config::RunFile::name);
-      return fail_with(written.error().message);
+      return tl::unexpected<Error>(written.error());
     }
   }
   net::give_way_to_workers();
@@ -219,6 +215,14 @@ int run_node(const Options& options, Configured configured, bool to_console, con
   data->remove(config::RunFile::name);
   if (!pid_file.empty()) ::unlink(pid_file.c_str());
   return lost.empty() ? success : exit_failure;
+}
+
+/// `failed` is called when the log has been written out, so that the reason is the last line.
+int run_node(const Options& options, Configured configured, bool to_console, const Report& ready,
+             const Report& failed) {
+  const Result<int> status = start_and_run(options, std::move(configured), to_console, ready);
+  if (!status) failed(status.error().message);
+  return status.value_or(exit_failure);
 }
 
 /// Loads the configuration or prints every mistake in it.
