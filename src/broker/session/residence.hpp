@@ -12,9 +12,9 @@
 
 namespace meshmq::broker {
 
-/// The first ID of each sequence that has reached the session directly. Links and mailboxes keep the order of a
-/// sequence, so the session was there for all later messages too. It is cleared when the session leaves or is
-/// merged, and is not stored. Forgetting an ID loses no message.
+/// The first ID of each sequence that has reached the session directly. Links and mailboxes keep the order
+/// of its QoS 1 and 2 messages, so the session was there for all later ones too. It is cleared when the
+/// session leaves or is merged, and is not stored. Forgetting an ID loses no message.
 ///
 /// A message proves this only if it was matched after the session's routes were in place. Older ones can wait
 /// in the worker's mailbox, so a barrier must have passed through it since.

@@ -63,8 +63,8 @@ class Delayed {
   void tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish, Now now);
   /// Answer to Publish. The row is erased only if the message is `committed`; otherwise it is tried again.
   void published(const std::string& key, bool committed, Now now);
-  /// Before this node stops or leaves: publishes nothing more until resume(). To be polled. True: no message is
-  /// both published and still stored, which would make another node repeat it, or `drain_time` is over.
+  /// Before this node stops or leaves: publishes nothing more until resume(). To be polled. True: no message
+  /// is both published and still stored, which would make another node repeat it, or `drain_time` is over.
   bool suspend(Now now);
   void resume() { suspended_at_.reset(); }
   /// A member that may be about to start, and whose rows here may be outdated. Its messages are left to it.
