@@ -66,7 +66,7 @@ meshmq_sim_test(group_hints_at_empty_node SEEDS 300 OPTIONS --regression group_h
 meshmq_sim_test(group_hints_after_pause SEEDS 1000 OPTIONS --regression group_hints_after_pause)
 meshmq_sim_test(mourning SEEDS 60 OPTIONS --mourning FIXED 10 66 283 794 3094 3189)
 meshmq_sim_test(balance SEEDS 20 OPTIONS --balance)
-meshmq_sim_test(exclusive SEEDS 20 OPTIONS --exclusive FIXED 159 228 746 1244)
+meshmq_sim_test(exclusive SEEDS 20 OPTIONS --exclusive FIXED 34 159 228 746 1244)
 meshmq_sim_test(order SEEDS 5 OPTIONS --order)
 meshmq_sim_test(hanging SEEDS 60 OPTIONS --hanging)
 meshmq_sim_test(parking SEEDS 100 OPTIONS --parking)

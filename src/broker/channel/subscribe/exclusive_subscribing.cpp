@@ -61,20 +61,23 @@ void Subscribing::for_each_claim(std::string_view client_id, std::string_view na
     if (pending.client_id != client_id) continue;
     for (Accepted& accepted : pending.accepted) {
       if (accepted.pending_claim && accepted.filter == name && !accepted.pending_claim->given_up)
-        visit(*accepted.pending_claim);
+        visit(pending, *accepted.pending_claim);
     }
   }
 }
 
 bool Subscribing::is_claiming(std::string_view client_id, std::string_view name) {
   bool result = false;
-  for_each_claim(client_id, name, [&](const PendingClaim&) { result = true; });
+  // A claim that has been granted belongs to its session, and ends with it even if the SUBACK is still due.
+  for_each_claim(client_id, name,
+                 [&](const Pending& pending, PendingClaim&) { result = result || pending.claims; });
   return result;
 }
 
 bool Subscribing::give_up_claims(std::string_view client_id, std::string_view name) {
   bool any = false;
-  for_each_claim(client_id, name, [&](PendingClaim& pending_claim) { any = pending_claim.given_up = true; });
+  for_each_claim(client_id, name,
+                 [&](const Pending&, PendingClaim& pending_claim) { any = pending_claim.given_up = true; });
   return any;
 }
 
@@ -132,7 +135,8 @@ void Subscribing::join_granted(Session& session, Accepted& accepted) {
                    pending_claim.options);
   const auto [group, is_new] = world_.groups.join(session, accepted.filter, pending_claim.options);
   if (is_new) world_.node.router.share(accepted.filter, group.weight());
-  for_each_claim(session.client_id, accepted.filter, [](PendingClaim& other) { other.had = true; });
+  for_each_claim(session.client_id, accepted.filter,
+                 [](const Pending&, PendingClaim& other) { other.had = true; });
   // [MQTT-3.3.1-9], [MQTT-3.3.1-10], [MQTT-3.3.1-11]
   accepted.retained = pending_claim.retain_handling == mqtt::RetainHandling::send ||
                       (pending_claim.retain_handling == mqtt::RetainHandling::send_if_new && is_new);
