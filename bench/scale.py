@@ -113,7 +113,7 @@ class ScaleRun:
 
     def partition(self) -> None:
         minority = self.fleet.nodes[1 : 1 + min(PARTITIONED_NODES, (self.options.nodes - 1) // 2)]
-        with self.fleet.separated(minority):
+        with self.fleet.separated(minority, pauses=self.options.mode == "pause_minority"):
             with self.step(f"A partition cuts off {len(minority)} of the nodes"), self.fleet.partition(minority):
                 time.sleep(self.options.hold)
             with self.step("The partition heals"):

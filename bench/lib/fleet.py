@@ -117,21 +117,24 @@ class Fleet:
             chaos.filter_packets(switch)
 
     @contextlib.contextmanager
-    def separated(self, side: list[harness.Node]) -> Iterator[None]:
-        """Meanwhile, these nodes and the others are right to declare each other down."""
+    def separated(self, side: list[harness.Node], pauses: bool = False) -> Iterator[None]:
+        """Meanwhile, these nodes and the others are right to declare each other down.
+
+        A node that pauses closes all its links, also those to the nodes on its own side.
+        """
         self._read_logs()
         try:
             yield
         finally:
-            self._read_logs(side)
+            self._read_logs(side, pauses)
 
-    def _read_logs(self, separated: Iterable[harness.Node] = ()) -> None:
+    def _read_logs(self, separated: Iterable[harness.Node] = (), pauses: bool = False) -> None:
         """Counts the nodes declared down since the last call, except between `separated` and the others."""
         names = {node.name for node in separated}
         for node in self.nodes:
             log = node.log()
             for match in re.finditer(r"^.*Node (\S+) down: .*", log[self._log_read[node.name] :], re.MULTILINE):
-                if (node.name in names) == (match[1] in names):
+                if (node.name in names) == (match[1] in names) and not (pauses and match[1] in names):
                     self._false_downs += 1
                     print(f"{node.name}: {match[0]}", file=sys.stderr)
             self._log_read[node.name] = log.rfind("\n") + 1
