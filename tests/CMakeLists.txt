@@ -172,6 +172,7 @@ meshmq_e2e_test(durability/short_disks)
 meshmq_e2e_test(durability/store_costs)
 meshmq_e2e_test(durability/wills_at_stop)
 meshmq_e2e_test(durability/delayed_at_stop)
+meshmq_e2e_test(durability/return_order)
 
 meshmq_e2e_test(limits/bulk_requests)
 meshmq_e2e_test(limits/devices)

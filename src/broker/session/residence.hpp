@@ -26,7 +26,7 @@ class Residence {
     *this = {};
     routes_ = token;
   }
-  /// False: a later request for routes is still open.
+  /// Waits for `barrier` once the routes of `token` are in place. False: later routes are still awaited.
   bool await_barrier(std::uint64_t token, std::uint64_t barrier) {
     if (token == routes_) barrier_ = barrier;
     return token == routes_;
@@ -40,7 +40,7 @@ class Residence {
     return message.sequenced() && above != first_ids_.begin() &&
            message.id() - *std::prev(above) < MessageCut::span;
   }
-  /// False: there is no room for another sequence.
+  /// Records the first ID of the message's sequence. False: there is no room for another sequence.
   bool note(const mqtt::Message& message) {
     if (!message.sequenced() || covers(message)) return true;
     if (first_ids_.size() == sequences_max) return false;

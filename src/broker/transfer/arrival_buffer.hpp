@@ -53,7 +53,7 @@ class ArrivalBuffer {
   // --- barriers, which tell a Residence when to begin
   /// The routes that `token` has requested for the session are in place.
   void routes_done(Session& session, SubscribeToken token);
-  /// True: the caller sends a message through every other worker and back, and then calls end_barrier().
+  /// Starts a barrier if one is due. True: the caller sends it through all workers, then calls end_barrier().
   [[nodiscard]] bool begin_barrier();
   void end_barrier() { barriers_passed_ = barriers_begun_; }
 

@@ -20,7 +20,7 @@ class FailoverPolicy {
 
   /// Turns this far apart mean that the process was suspended, and its peers may have closed their links.
   static constexpr Duration suspension = std::chrono::seconds(4);
-  /// They have connected again after this time, if they are running.
+  /// After a suspension, running peers have connected again within this time.
   static constexpr Duration reconnect_wait = std::chrono::seconds(2);
 
   explicit FailoverPolicy(ReplicationContext& context) : context_(context) {}
