@@ -35,7 +35,18 @@ class BufferedMessages(SceneTest):
     def test_after_a_leave_they_reach_the_node_that_returns(self):
         self.assertIn("1 session left the cluster", self.buffer_on_third_node().ctl("cluster", "leave").err)
         self.restart_first_node()
+        queued = f"enqueued_msgs={len(PAYLOADS)},"
+        show, nodes = ("clients", "show", "member"), (self.down, self.stays)
+        eventually(lambda: any(queued in node.ctl(*show, code=None).out for node in nodes), "the group's messages")
         self.expect_all()
+
+    def test_after_a_leave_they_follow_sessions_that_move_during_the_replay(self):
+        self.buffer_on_third_node().ctl("cluster", "leave")
+        self.restart_first_node()
+        plain, member = (self.stays.client(client_id, clean=False) for client_id in FILTERS)
+        self.assertEqual(plain.receive_payloads(len(PAYLOADS)), PAYLOADS)
+        # A group's messages that reach the member's former node are dispatched again, behind later ones.
+        self.assertCountEqual(member.receive_payloads(len(PAYLOADS)), PAYLOADS)
 
     def test_a_leave_without_a_handover_says_so(self):
         departs = self.buffer_on_third_node()
