@@ -275,7 +275,8 @@ if(MESHMQ_SANITIZE MATCHES "thread")
                                                   ENVIRONMENT "${e2e_environment}")
 endif()
 # The longest begin first, so that none is left to run alone.
-set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200)
+set_tests_properties(e2e.databases e2e.discovery e2e.storage e2e.security_keys_backends e2e.sink_outcomes
+                     e2e.sink_recovery e2e.sink_mistakes e2e.sink_mistakes_sql e2e.sinks_mongodb PROPERTIES COST 200)
 # The walk through every page is the longest test, and Chromium alone keeps a core busy.
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl e2e.dashboard_operating e2e.dashboard_queues

@@ -1,6 +1,6 @@
 // A browser that notes what no page of the dashboard may do.
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -14,6 +14,8 @@ export const WIDE = { width: 1360, height: 900 };
 export const PHONE = { width: 390, height: 844 };
 export const PATIENCE_MS = 20_000;
 const SERIOUS = new Set(["serious", "critical"]);
+// The shell has the same engine, and saves the CPU time of the browser's own interface.
+const PROGRAMS = ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"];
 
 /** In the page: what is told when something changes its size can be held back, as a busy machine does. */
 function holdableObservers() {
@@ -35,7 +37,7 @@ export class Browser {
   /** `hosts`: who may be asked. `screenshots`: a directory, or nothing. */
   static async open({ hosts, screenshots }) {
     const program = await chromium.launch({
-      executablePath: "/usr/bin/chromium",
+      executablePath: PROGRAMS.find(existsSync),
       args: ["--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--disable-background-networking"],
     });
     const context = await program.newContext({

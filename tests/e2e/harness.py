@@ -34,7 +34,8 @@ class Failed(AssertionError):
 
 def eventually(condition, what, seconds=None):
     """Polls until condition() is true and returns its value; errors of the condition count as not yet."""
-    deadline = time.monotonic() + (PATIENCE if seconds is None else seconds)
+    began = time.monotonic()
+    deadline = began + (PATIENCE if seconds is None else seconds)
     seen = None
     while True:
         try:
@@ -46,7 +47,8 @@ def eventually(condition, what, seconds=None):
             seen = str(error)
         if time.monotonic() > deadline:
             raise Failed(f"never happened: {what}; last seen: {seen}")
-        time.sleep(0.05)
+        # Most conditions start a program, so a long wait at the first rate would take CPU time from other tests.
+        time.sleep(min(max(0.05, (time.monotonic() - began) / 6), 0.25))
 
 
 def eventually_equal(read, expected, what, seconds=None):

@@ -4,6 +4,7 @@ Nothing of it has a name in the system: a namespace lives as long as the process
 behind whatever happens to a test, and tests run side by side. All traffic stays inside.
 """
 
+import contextlib
 import ctypes
 import os
 import signal
@@ -35,6 +36,11 @@ def become_root():
         os.execvp("unshare", ["unshare", "--map-root-user", "--net", sys.executable, *sys.argv])
 
 
+def _words(command):
+    requirements.skip_if_optional_and_missing(command[0])
+    return list(map(str, command))
+
+
 class Host:
     """One namespace: a machine with loopback and, unless it is alone, one address on the switch."""
 
@@ -45,7 +51,7 @@ class Host:
             ["unshare", "--net", "sleep", "infinity"], preexec_fn=die_with_parent, stdin=subprocess.DEVNULL
         )
         self.path = f"/proc/{self._holder.pid}/ns/net"
-        ours = os.readlink("/proc/self/ns/net")
+        ours = os.readlink("/proc/thread-self/ns/net")
         deadline = time.monotonic() + 10
         while os.readlink(self.path) == ours:
             if time.monotonic() > deadline:
@@ -58,13 +64,25 @@ class Host:
         return self._holder.pid
 
     def wrap(self, command):
-        requirements.skip_if_optional_and_missing(command[0])
-        return ["nsenter", f"--net={self.path}", "--", *map(str, command)]
+        """For a command that another program starts."""
+        return ["nsenter", f"--net={self.path}", "--", *_words(command)]
+
+    @contextlib.contextmanager
+    def _entered(self):
+        """Sockets and processes that the calling thread makes meanwhile live here."""
+        with open("/proc/thread-self/ns/net") as home, open(self.path) as here:
+            if _LIBC.setns(here.fileno(), _CLONE_NEWNET) != 0:
+                raise OSError(ctypes.get_errno(), "setns")
+            try:
+                yield
+            finally:
+                _LIBC.setns(home.fileno(), _CLONE_NEWNET)
 
     def run(self, command, timeout=20, check=True, **options):
         """Runs a command here to its end."""
         options = {"capture_output": True, "text": True, "stdin": subprocess.DEVNULL, **options}
-        done = subprocess.run(self.wrap(command), timeout=timeout, **options)
+        with self._entered():
+            done = subprocess.run(_words(command), timeout=timeout, **options)
         if check and done.returncode != 0:
             raise RuntimeError(f"{' '.join(map(str, command))}: exit {done.returncode}\n{done.stdout}{done.stderr}")
         return done
@@ -72,22 +90,13 @@ class Host:
     def spawn(self, command, **options):
         """Starts a command here."""
         options = {"stdin": subprocess.DEVNULL, "preexec_fn": die_with_parent, **options}
-        return subprocess.Popen(self.wrap(command), **options)
+        with self._entered():
+            return subprocess.Popen(_words(command), **options)
 
     def socket(self, family=socket.AF_INET):
         """A TCP socket that lives here. The calling thread is back home when it returns."""
-        home = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
-        here = os.open(self.path, os.O_RDONLY)
-        try:
-            if _LIBC.setns(here, _CLONE_NEWNET) != 0:
-                raise OSError(ctypes.get_errno(), "setns")
-            try:
-                return socket.socket(family, socket.SOCK_STREAM)
-            finally:
-                _LIBC.setns(home, _CLONE_NEWNET)
-        finally:
-            os.close(home)
-            os.close(here)
+        with self._entered():
+            return socket.socket(family, socket.SOCK_STREAM)
 
     def connect(self, address, port, timeout=10):
         connection = self.socket()
@@ -127,14 +136,13 @@ class Network:
             return host
         if self.switch is None:
             self.switch = Host()
-            self.switch.run(["ip", "link", "add", "br0", "type", "bridge"])
-            self.switch.run(["ip", "link", "set", "br0", "up"])
+            self.switch.run(["ip", "link", "add", "br0", "up", "type", "bridge"])
         number = len(self.hosts) + 1
         host = Host(f"10.77.0.{number}")
         self.hosts.append(host)
         port = f"port{number}"
-        self.switch.run(["ip", "link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", str(host.pid)])
-        self.switch.run(["ip", "link", "set", port, "master", "br0", "up"])
+        peer = ["peer", "name", "eth0", "netns", host.pid]
+        self.switch.run(["ip", "link", "add", port, "master", "br0", "up", "type", "veth", *peer])
         host.run(["ip", "address", "add", f"{host.address}/24", "dev", "eth0"])
         host.run(["ip", "link", "set", "eth0", "up"])
         return host

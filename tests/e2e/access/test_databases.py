@@ -415,9 +415,9 @@ class Mongod(EveryMongo, WithLogin, WithServer):
             # The next election needs the vote of this member.
             members[0].settle(*members[1:])
         # The node hears of this member from the others.
-        with members[2].stopped():
-            node = self.node({"type": "rs", "server": "127.0.0.1:27021"}, allow_anonymous="false")
-            eventually_equal(lambda: connack(node), 0, "the answer")
+        members[2].stop()
+        node = self.node({"type": "rs", "server": "127.0.0.1:27021"}, allow_anonymous="false")
+        eventually_equal(lambda: connack(node), 0, "the answer")
 
 
 class Mistakes(SceneTest):
