@@ -21,7 +21,7 @@ import time
 from collections.abc import Callable
 
 from brokers import BenchError, MeshNode, free_port, wait_until
-from report import Report, add_out, place
+from report import Report, add_out
 from restart import ROOT, connect, disk_bytes, kill, packet, text, timed
 
 PATIENCE = 3600
@@ -171,7 +171,7 @@ def main() -> int:
     exceeded = largest > options.limit * 1e6
     verdict = f"{'above' if exceeded else 'within'} this benchmark's limit of {options.limit:g} MB"
     report.text(f"The largest growth of a node's resident memory is {largest / 1e6:,.0f} MB, {verdict}.")
-    report.write(place(options, options.messages == parser.get_default("messages")))
+    report.write(options.out)
     return int(exceeded)
 
 

@@ -15,7 +15,7 @@ import subprocess
 import tempfile
 
 from brokers import BenchError, MeshNode, free_port, wait_until
-from report import Report, add_out, place
+from report import Report, add_out
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 PATIENCE = 120
@@ -103,7 +103,7 @@ def main():
                 child.wait()
             for node in nodes:
                 node.stop()
-    report.write(place(options))
+    report.write(options.out)
 
 
 if __name__ == "__main__":

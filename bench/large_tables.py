@@ -28,7 +28,7 @@ from collections.abc import Callable, Iterator
 
 from backlog import growth, status_bytes
 from brokers import BenchError, MeshNode, free_port, wait_until
-from report import Report, add_out, place
+from report import Report, add_out
 from restart import ROOT, connect, packet, text
 
 PATIENCE = 600
@@ -306,7 +306,7 @@ def main() -> int:
     report.add("")
     report.text(f"""{meter.failures} of {meter.count} operations exceed a limit. The longest step took
         {meter.longest_ms:.0f} ms of CPU time.""")
-    report.write(place(options, options.rows == parser.get_default("rows") and not options.only))
+    report.write(options.out)
     return int(meter.failures > 0 or meter.longest_ms >= 20)
 
 

@@ -100,9 +100,9 @@ class Report:
         self.add("| " + " | ".join(map(str, cells)) + " |")
 
     def write(self, path: pathlib.Path | None) -> None:
-        """`path`: None if only a part was measured, which would take the place of the whole."""
+        """`path`: None if the results have no section for this benchmark, or if only a part was measured."""
         if path is None:
-            print("\nNot written: this was not the whole run (--out FILE writes it all the same).")
+            print("\nOnly printed; --out FILE writes it.")
             return
         section = re.sub(r"\n{3,}", "\n\n", "\n".join(self.lines))
         path.write_text(with_section(path.read_text() if path.is_file() else "", section))
@@ -110,7 +110,7 @@ class Report:
 
 
 def add_out(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("--out", type=pathlib.Path, metavar="FILE", help=f"instead of {RESULTS}")
+    parser.add_argument("--out", type=pathlib.Path, metavar="FILE", help="write the report to this file")
 
 
 def place(options: argparse.Namespace, whole: bool = True) -> pathlib.Path | None:

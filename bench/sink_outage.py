@@ -22,7 +22,7 @@ import threading
 import time
 
 from brokers import MeshNode, free_port, wait_until
-from report import Report, add_out, place
+from report import Report, add_out
 from restart import ROOT, connect, kill, packet, text
 
 CLIENTS = 30
@@ -164,7 +164,7 @@ def main() -> int:
         nodes[0].ctl("rules", "create", sql, json.dumps([action]))
         wait_until(lambda: lane_owner(nodes), "a lane")
         passed = drain(port, run_outage(options, nodes, report), report)
-    report.write(place(options, options.seconds == parser.get_default("seconds")))
+    report.write(options.out)
     return int(not passed)
 
 

@@ -12,7 +12,7 @@ import time
 from typing import NamedTuple
 
 from lib.fleet import Fleet, cpu_seconds, parse_options, run
-from report import Report, place
+from report import Report
 from restart import private_bytes
 
 ROWS = 12
@@ -105,7 +105,7 @@ def main() -> None:
     parser.add_argument("--churn", type=int, default=10, help="reconnects per second, and as many visitors")
     options = parse_options(parser)
     report = Report("Soak test", ABOUT.format(**vars(options), samples=SAMPLES_PER_ROW, tolerance=TOLERANCE))
-    run(lambda fleet: soak(fleet, report, options), report, place(options, options.whole))
+    run(lambda fleet: soak(fleet, report, options), report, options.out)
 
 
 if __name__ == "__main__":
