@@ -5,7 +5,7 @@ usage: backlog.py [--messages N] [--payload BYTES] [--shared] [--no-move] [--lim
 
 The queue limits are lifted. The queue's node is killed, its replica is promoted, and the client reconnects at the third
 node (with --no-move: at the promoted one). The disk needs room for about five times the queue.
-Updates RESULTS.md. Exits with 1 if a message is lost or out of order, or a node grows by more than --limit.
+Exits with 1 if a message is lost or out of order, or a node grows by more than --limit.
 """
 
 import argparse

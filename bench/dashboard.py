@@ -4,7 +4,7 @@
 
 usage: dashboard.py [--clients N] [--rate N] [--seconds S] [--bin DIRECTORY] [--out FILE]
 
-Updates RESULTS.md. What the lists take without a browser: cluster.py --only lists.
+What the lists take without a browser: cluster.py --only lists.
 """
 
 import argparse

@@ -6,7 +6,7 @@ usage: large_tables.py [--rows N] [--per-client N] [--only REGEX] [--bin DIRECTO
 A node gets --rows each of retained messages, users and subscriptions. The requests are every GET route of its OpenAPI
 document and every listing command of its help. A step's CPU time is what the node logs, from 20 ms on.
 Two more nodes then move, end, promote and discard sessions with a tenth of the rows (--only sessions).
-Updates RESULTS.md. Exits with 1 if a step takes 20 ms, or an export or import 100 MB beyond the data.
+Exits with 1 if a step takes 20 ms, or an export or import 100 MB beyond the data.
 """
 
 import argparse

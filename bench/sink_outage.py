@@ -4,7 +4,7 @@
 usage: sink_outage.py [--seconds N] [--rate N] [--bin DIRECTORY] [--out FILE]
 
 Three nodes with shipped settings; a rule sends every message to a webhook with one lane. Clients publish at QoS 1 on
-all nodes, and reconnect to another when theirs dies. Updates RESULTS.md. Exits with 1 if an acknowledged
+all nodes, and reconnect to another when theirs dies. Exits with 1 if an acknowledged
 message does not arrive, or if the messages of a client arrive out of order.
 """
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Three nodes under an hour of traffic and churn: do memory, disk usage and file descriptors stay flat?
 
-Updates RESULTS.md, also if the run fails. Exit status 1: a check failed.
+Exit status 1: a check failed.
 """
 
 import argparse

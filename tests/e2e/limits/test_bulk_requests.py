@@ -3,6 +3,7 @@
 import gzip
 import json
 import os
+import pathlib
 import re
 import subprocess
 
@@ -54,7 +55,10 @@ class BulkRoutes(WithNode):
         body = {"topics": ",".join(f"t/{n}" for n in range(1000)), "payload": "x" * 300_000}
         self.assertEqual(self.api.raw("POST", "/api/v4/mqtt/publish", body).json, {"code": 0})
         self.assertEqual(len(reader.receive().payload), 300_000)
-        self.assert_grew_less_than(60)
+        # AddressSanitizer's process grows by a fifth of each large block that has been freed.
+        if "libasan" in pathlib.Path(f"/proc/{self.node.process.pid}/maps").read_text():
+            self.skipTest("a sanitizer has a heap of its own")
+        self.assert_grew_less_than(30)
 
     def test_a_batch_keeps_its_order_across_slices(self):
         reader = self.node.client("reader")
