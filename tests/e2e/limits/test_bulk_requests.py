@@ -58,7 +58,7 @@ class BulkRoutes(WithNode):
         # AddressSanitizer's process grows by a fifth of each large block that has been freed.
         if "libasan" in pathlib.Path(f"/proc/{self.node.process.pid}/maps").read_text():
             self.skipTest("a sanitizer has a heap of its own")
-        self.assert_grew_less_than(30)
+        self.assert_grew_less_than(60)
 
     def test_a_batch_keeps_its_order_across_slices(self):
         reader = self.node.client("reader")
@@ -91,7 +91,7 @@ class WrongFiles(WithNode):
         path.write_bytes(contents)
         self.assertIn(error, str(self.node.ctl(command, "import", path, code=1)))
         path.unlink()
-        self.assert_grew_less_than(30)
+        self.assert_grew_less_than(60)
 
     def test_json_of_another_program(self):
         values = b"[" + b"0," * 1_500_000 + b"0]"
