@@ -1,12 +1,16 @@
 """Durable queues beyond 1,000 messages, and what failovers and reconnects do to an explicit limit."""
 
+import contextlib
 import os
 import subprocess
+import time
 
 from harness import SceneTest, eventually, main
+from mqtt_client import MqttError
 from support.health import alarms, wait_alarm
 
 LIMITED = {"zone.external.max_mqueue_len": 20}
+TEN_MEGABYTES = [os.urandom(10_000) for _ in range(1000)]
 
 
 def numbered(count, width=1):
@@ -41,7 +45,8 @@ class Surplus(SceneTest):
         self.assertNotIn("session_store_full", alarms(node))
         self.expect_all(node, 1200)
 
-    def test_a_dead_device_does_not_fill_a_small_disk(self):
+    @contextlib.contextmanager
+    def dead_device_on_a_small_disk(self):
         node = self.scene.node(settings={"zone.external.max_mqueue_bytes": "1GB"})
         data = node.directory / "data"
         data.mkdir()
@@ -49,13 +54,29 @@ class Surplus(SceneTest):
             self.skipTest("no right to mount")
         try:
             subscribed(node.start(), "dead", "device").disconnect()
-            plant = node.client("plant")
-            for _ in range(30):
-                plant.publish_all("dead", [os.urandom(10_000) for _ in range(1000)], window=90)
+            yield node
             self.assertIn("free space", wait_alarm(node, "messages_evicted"))
             node.kill()  # a graceful stop would need the disk
         finally:
             subprocess.run(["umount", "-l", data], check=False)
+
+    def test_a_dead_device_does_not_fill_a_small_disk(self):
+        with self.dead_device_on_a_small_disk() as node:
+            plant = node.client("plant")
+            for _ in range(30):
+                plant.publish_all("dead", TEN_MEGABYTES, window=90)
+                time.sleep(0.4)  # compaction frees the space of evicted messages only some time later
+
+    def test_a_burst_gets_through_even_if_it_outruns_compaction(self):
+        def accepted():
+            with contextlib.suppress(MqttError):
+                node.client("plant").publish_all("dead", TEN_MEGABYTES, window=90)
+                return True
+            return False
+
+        with self.dead_device_on_a_small_disk() as node:
+            for _ in range(30):
+                eventually(accepted, "a batch is accepted")
 
     def test_a_failover_evicts_nothing(self):
         primary, _, other = self.scene.cluster(3, settings={**LIMITED, "node.net_ticktime": "3s"})
