@@ -101,6 +101,7 @@ void WorkerReports::count(QueryReply& reply) {
   reply.metrics.client_history_displaced = worker_.broker.observation().connections.displaced();
   reply.metrics.messages_forward = links.counters().sent;
   reply.metrics.messages_forward_received = links.counters().received;
+  reply.metrics.replays_deferred = routing_.hint_replay().deferrals();
   reply.times = std::make_shared<const WorkerTimes>(WorkerTimes{worker_.broker.observation().delivery,
                                                                 links.acknowledgement_times(),
                                                                 turns == nullptr ? Histogram() : *turns});

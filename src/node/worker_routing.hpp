@@ -89,6 +89,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   bool sends_group_hints() { return shared_.hints().is_sending(); }
 
   ForwardLinks& links() { return links_; }
+  const HintReplay& hint_replay() const { return hint_replay_; }
   WorkerQueues& queues() { return queues_; }
   /// Adds what routing and forwarding have discarded.
   void count_discards(broker::Metrics& metrics) const;

@@ -86,6 +86,7 @@ constexpr MetricHelp counter_texts[] = {
      "Times that a client was throttled or rejected by quota.overall_messages_routing"},
     {"rate_limit.conn_bytes_in", "Times that a client was throttled by rate_limit.conn_bytes_in"},
     {"rate_limit.conn_messages_in", "Times that a client was throttled by rate_limit.conn_messages_in"},
+    {"replays.deferred", "Replays of buffered messages that waited for a congested link to another node"},
     {"session.created", "Sessions created"},
     {"session.discarded", "Sessions discarded, for example by a clean start"},
     {"session.dedup.overflow", "Records of received messages that sessions dropped early, at a size limit"},

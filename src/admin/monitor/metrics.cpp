@@ -116,6 +116,7 @@ constexpr Named table[] = {
     {"quota.overall_messages_routing", &M::quota_overall_messages_routing},
     {"rate_limit.conn_bytes_in", &M::rate_limit_conn_bytes_in},
     {"rate_limit.conn_messages_in", &M::rate_limit_conn_messages_in},
+    {"replays.deferred", &M::replays_deferred},
     {"session.created", &M::session_created},
     {"session.discarded", &M::session_discarded},
     {"session.dedup.overflow", &M::session_dedup_overflow},

@@ -65,6 +65,7 @@ struct Metrics {
   std::uint64_t messages_forward_received = 0;      ///< copies received from other nodes
   /// copies that could not be buffered for an unreachable node
   std::uint64_t messages_forward_dropped = 0;
+  std::uint64_t replays_deferred = 0;  ///< see node::ReplayBackpressure
   std::uint64_t messages_delayed = 0;
   std::uint64_t messages_delivered = 0;
   std::uint64_t messages_acked = 0;

@@ -75,9 +75,11 @@ void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement
   if (repetition == Repetition::none) return;
   update_located();
   if (repetition == Repetition::for_wave) {
+    for (const Slot slot : placement_->promoting_peers) backpressure_.repeat(slot);
     for (auto& [node, pass] : passes_) pass.wave_waits = true;
     return;
   }
+  for (const Slot slot : placement_->replay_targets) backpressure_.repeat(slot);
   last_offers_.clear();
   passes_.clear();
   for (auto& [node, box] : outboxes_.all()) {
@@ -104,6 +106,7 @@ bool HintReplay::is_being_collected(const std::string& node, const Outbox& box) 
 
 void HintReplay::advance(const std::function<bool(const std::string&)>& has_all, Now now) {
   const SessionPlacement& known = *placement_;
+  resume_deferred(now);
   const bool done = known.complete && all_have_committed();
   for (auto& [node, box] : outboxes_.all()) {
     if (box.first_number() == box.end_number()) continue;
@@ -116,12 +119,25 @@ void HintReplay::advance(const std::function<bool(const std::string&)>& has_all,
   }
 }
 
+/// All outboxes at once, since the acknowledgement of a link's last batch stands for all of them.
+void HintReplay::resume_deferred(Now now) {
+  for (const Slot slot : backpressure_.take_resumed()) {
+    if (std::ranges::count(placement_->replay_targets, slot) == 0) continue;
+    for (const auto& [node, pass] : passes_) repeat_pass(node, pass, {slot}, false, now);
+  }
+}
+
+void HintReplay::repeat_pass(const std::string& node, const Pass& pass, const std::vector<Slot>& peers,
+                             bool here, Now now) {
+  Outbox& box = outboxes_.of(node);
+  for (std::uint64_t next = box.first_number(); next < pass.next;)
+    offer(next_batch(node, box, next, pass.next, now), peers, here, now);
+}
+
 void HintReplay::continue_pass(const std::string& node, Outbox& box, Pass& pass, Now now) {
   const SessionPlacement& known = *placement_;
-  if (std::exchange(pass.wave_waits, false)) {
-    for (std::uint64_t next = box.first_number(); next < pass.next;)
-      offer(next_batch(node, box, next, pass.next, now), known.promoting_peers, known.promoting_here, now);
-  }
+  if (std::exchange(pass.wave_waits, false))
+    repeat_pass(node, pass, known.promoting_peers, known.promoting_here, now);
   while (pass.next < box.end_number())
     offer(next_batch(node, box, pass.next, box.end_number(), now), known.replay_targets, true, now);
 }
@@ -159,8 +175,9 @@ void HintReplay::mark_direct(HintBatch& batch, const std::string& node, const Ou
 void HintReplay::offer(const Envelope& batch, const std::vector<Slot>& peers, bool here, Now now) {
   for (const Slot slot : peers) {
     last_offers_[slot] = UINT64_MAX;
-    if (!links_.usable(slot)) continue;
+    if (!links_.usable(slot) || backpressure_.defers(slot)) continue;
     links_.forward(slot, batch, 0, now);
+    backpressure_.sent(slot);
     last_offers_[slot] = links_.sender(slot).last_number();
   }
   if (here && deliver_here_(batch)) ++uncommitted_here_;

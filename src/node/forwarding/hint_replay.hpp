@@ -13,6 +13,7 @@
 #include "node/forwarding/handover_wire.hpp"
 #include "node/forwarding/hint_batch.hpp"
 #include "node/forwarding/outbox.hpp"
+#include "node/forwarding/replay_backpressure.hpp"
 #include "node/forwarding/unflushed_peers.hpp"
 
 namespace meshmq::node {
@@ -29,7 +30,8 @@ class HintReplay {
         incarnation_(incarnation),
         links_(links),
         outboxes_(outboxes),
-        deliver_here_(std::move(deliver_here)) {}
+        deliver_here_(std::move(deliver_here)),
+        backpressure_(links) {}
 
   void set_placement(std::shared_ptr<const SessionPlacement> placement);
   /// Until the first placement is known, hints from the disk must be treated as guaranteed.
@@ -59,6 +61,8 @@ class HintReplay {
   /// `has_all(node)`: no message waits for that node itself any more.
   void advance(const std::function<bool(const std::string&)>& has_all, Now now);
   void committed_here() { --uncommitted_here_; }
+  void peer_gone(Slot slot) { backpressure_.forget(slot); }
+  std::uint64_t deferrals() const { return backpressure_.deferrals(); }
   /// The first invariant that is violated, as a literal; empty: none.
   std::string_view check() const;
 
@@ -84,7 +88,10 @@ class HintReplay {
   std::uint64_t run_of(const ReceivedHints& received);
   void update_located();
   bool is_being_collected(const std::string& node, const Outbox& box) const;
+  void resume_deferred(Now now);
   void continue_pass(const std::string& node, Outbox& box, Pass& pass, Now now);
+  void repeat_pass(const std::string& node, const Pass& pass, const std::vector<Slot>& peers, bool here,
+                   Now now);
   /// Packs hints from `next` on, and advances it.
   Envelope next_batch(const std::string& node, Outbox& box, std::uint64_t& next, std::uint64_t end,
                       Now now) const;
@@ -99,6 +106,7 @@ class HintReplay {
   ForwardLinks& links_;
   Outboxes& outboxes_;
   std::function<bool(const Envelope&)> deliver_here_;
+  ReplayBackpressure backpressure_;
   std::shared_ptr<const SessionPlacement> placement_ =
       std::make_shared<const SessionPlacement>(SessionPlacement{.complete = false});
   /// Nodes that have failed over, and whose sessions' new routes are known here.

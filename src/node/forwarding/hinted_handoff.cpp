@@ -73,6 +73,7 @@ void HintedHandoff::peer_up(const PeerUp& up, Now now) {
 
 void HintedHandoff::peer_gone(Slot slot) {
   for (auto& [node, box] : outboxes_.all()) box.forget_recipients();
+  hint_replay_.peer_gone(slot);
   std::erase_if(peers_, [&](const auto& item) {
     if (item.second.slot != slot) return false;
     outboxes_.of(item.first).confirm_before(UINT64_MAX);

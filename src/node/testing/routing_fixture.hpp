@@ -44,6 +44,7 @@ class RecordingWorkerPorts final : public WorkerPorts {
     if (const auto* changes = get_if<JournalChanges>(&message)) batch = changes->batch;
     if (holds_alternative<PromotionWanted>(message)) promotion_wanted = true;
     if (const auto* one = get_if<SessionDescribed>(&message)) described.push_back(one->request);
+    if (const auto* reply = get_if<std::unique_ptr<QueryReply>>(&message)) metrics = (*reply)->metrics;
   }
   void dial(Slot, const std::string&) override {}
   std::size_t link_send(LinkId link, Gathered frame) override {
@@ -59,6 +60,7 @@ class RecordingWorkerPorts final : public WorkerPorts {
   std::map<std::uint64_t, std::vector<std::string>> frames;
   bool promotion_wanted = false;
   std::vector<std::uint64_t> described;
+  broker::Metrics metrics;
 };
 
 /// The first of two workers of node a. Node b has a durable subscriber of "t", and node c has its replica.
@@ -75,10 +77,11 @@ class PublishCommit : public ::testing::Test {
     std::vector<Envelope> received;
   };
 
-  PublishCommit() {
+  explicit PublishCommit(std::size_t link_bytes_max = Config().link_bytes_max) {
     config.name = "a@h";
     config.workers = config.broker.worker_count = 2;
     config.forward_keep_bytes = 4000;
+    config.link_bytes_max = link_bytes_max;
     config.broker.durable_sessions = true;
     for (std::uint16_t i = 0; i < 2; ++i) {
       workers.push_back(std::make_unique<Worker>(config, WorkerIndex(i), 1, routes,
