@@ -161,7 +161,12 @@ class Fleet:
         while (found := self.sessions()) != expected and time.monotonic() < deadline:
             time.sleep(2)
         self.check("Sessions at the end", f"{found:,} of {expected:,}", found == expected)
-        verified = self.nodes[0].ctl("cluster", "verify", code=None)
+        # After a failover, offline sessions are spread for a while, and their tables cannot be compared yet.
+        deadline = time.monotonic() + STALL_SECONDS
+        while (verified := self.nodes[0].ctl("cluster", "verify", code=None)).code != 0:
+            text = verified.out + verified.err
+            if "changing too quickly" not in text or "Rows that differ" in text or time.monotonic() >= deadline:
+                break
         self.check("`cluster verify`", (verified.out + verified.err).splitlines()[-1], verified.code == 0)
 
     def close(self) -> None:
