@@ -453,7 +453,8 @@ void WorkerRouting::handle(const SendFlushBarrier& m, Now) {
   if (m.slot.value < worker_.config.workers && worker_.config.pauses_minority() && links_.is_resending())
     return;
   const Envelope flush_barrier = make_flush_barrier(m.round, worker_.config.name, worker_.config.workers);
-  m.slot.value < worker_.config.workers ? to_workers(flush_barrier) : links_.tell(m.slot, flush_barrier);
+  m.slot.value < worker_.config.workers ? to_workers(flush_barrier)
+                                        : hint_replay_.send_barrier(m.slot, flush_barrier);
 }
 
 }  // namespace meshmq::node

@@ -99,6 +99,7 @@ void WorkerRouting::stop_waiting_for_silent_nodes() {
 void WorkerRouting::handle(const PeerDown& m, Now) {
   confirmed_.clear();
   links_.peer_down(m.slot, handed_back_);
+  hint_replay_.peer_down(m.slot);
   take_back();
   handoff_.save(m.slot);
   stop_waiting_for_silent_nodes();

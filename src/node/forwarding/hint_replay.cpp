@@ -106,7 +106,8 @@ bool HintReplay::is_being_collected(const std::string& node, const Outbox& box) 
 
 void HintReplay::advance(const std::function<bool(const std::string&)>& has_all, Now now) {
   const SessionPlacement& known = *placement_;
-  resume_deferred(now);
+  const std::vector<Slot> resumed = backpressure_.take_resumed();
+  for (const Slot slot : resumed) resume_deferred(slot, now);
   const bool done = known.complete && all_have_committed();
   for (auto& [node, box] : outboxes_.all()) {
     if (box.first_number() == box.end_number()) continue;
@@ -117,14 +118,20 @@ void HintReplay::advance(const std::function<bool(const std::string&)>& has_all,
                               (!is_among(node, known.missing) && has_all(node));
     if (sessions_run || is_being_collected(node, box)) continue_pass(node, box, pass, now);
   }
+  for (const Slot slot : resumed) {
+    for (const Envelope& barrier : backpressure_.take_barriers(slot)) links_.tell(slot, barrier);
+  }
+}
+
+void HintReplay::send_barrier(Slot slot, const Envelope& barrier) {
+  if (links_.usable(slot) && backpressure_.defers(slot)) return backpressure_.hold_barrier(slot, barrier);
+  links_.tell(slot, barrier);
 }
 
 /// All outboxes at once, since the acknowledgement of a link's last batch stands for all of them.
-void HintReplay::resume_deferred(Now now) {
-  for (const Slot slot : backpressure_.take_resumed()) {
-    if (std::ranges::count(placement_->replay_targets, slot) == 0) continue;
-    for (const auto& [node, pass] : passes_) repeat_pass(node, pass, {slot}, false, now);
-  }
+void HintReplay::resume_deferred(Slot slot, Now now) {
+  if (std::ranges::count(placement_->replay_targets, slot) == 0) return;
+  for (const auto& [node, pass] : passes_) repeat_pass(node, pass, {slot}, false, now);
 }
 
 void HintReplay::repeat_pass(const std::string& node, const Pass& pass, const std::vector<Slot>& peers,

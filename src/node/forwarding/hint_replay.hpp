@@ -60,7 +60,11 @@ class HintReplay {
   }
   /// `has_all(node)`: no message waits for that node itself any more.
   void advance(const std::function<bool(const std::string&)>& has_all, Now now);
+  /// Sends a flush barrier to another node, behind every replay that is due for it.
+  void send_barrier(Slot slot, const Envelope& barrier);
   void committed_here() { --uncommitted_here_; }
+  /// Its next process would mistake the held barriers for those of its own rounds.
+  void peer_down(Slot slot) { backpressure_.take_barriers(slot); }
   void peer_gone(Slot slot) { backpressure_.forget(slot); }
   std::uint64_t deferrals() const { return backpressure_.deferrals(); }
   /// The first invariant that is violated, as a literal; empty: none.
@@ -88,7 +92,7 @@ class HintReplay {
   std::uint64_t run_of(const ReceivedHints& received);
   void update_located();
   bool is_being_collected(const std::string& node, const Outbox& box) const;
-  void resume_deferred(Now now);
+  void resume_deferred(Slot slot, Now now);
   void continue_pass(const std::string& node, Outbox& box, Pass& pass, Now now);
   void repeat_pass(const std::string& node, const Pass& pass, const std::vector<Slot>& peers, bool here,
                    Now now);

@@ -2,9 +2,12 @@
 // Which links are too far behind for another replay of all hints.
 
 #include <cstdint>
+#include <deque>
 #include <map>
+#include <utility>
 #include <vector>
 
+#include "node/contract/flush_barrier.hpp"
 #include "node/forwarding/forward_links.hpp"
 
 namespace meshmq::node {
@@ -12,7 +15,8 @@ namespace meshmq::node {
 /// Each change of the placement repeats the replay of all hints. On overloaded nodes that causes timeouts,
 /// which change the placement again, so the replays would pile up without limit. A congested link therefore
 /// holds at most two of them. Further ones are deferred, and become one when the link has caught up. The
-/// second is not deferred, because the next wave of a failover needs its hints ahead of the flush barrier.
+/// second is not deferred, so that the next wave of a failover does not wait for a round trip. Flush barriers
+/// wait with a deferred replay, because sessions order only the hints that arrive ahead of them.
 /// Pure. Thread rule: one owner.
 class ReplayBackpressure {
  public:
@@ -49,6 +53,15 @@ class ReplayBackpressure {
     return resumed;
   }
 
+  /// Only for a link that defers(). The other node gives up the rounds that are dropped here.
+  void hold_barrier(Slot slot, const Envelope& barrier) {
+    std::deque<Envelope>& held = state_[slot].barriers;
+    if (held.size() == open_flush_rounds_max) held.pop_front();
+    held.push_back(barrier);
+  }
+
+  std::deque<Envelope> take_barriers(Slot slot) { return std::exchange(state_[slot].barriers, {}); }
+
   /// The link was dropped with its messages, and the numbers of the next one start again.
   void forget(Slot slot) { state_.erase(slot); }
 
@@ -59,6 +72,7 @@ class ReplayBackpressure {
     std::uint64_t last_batch = 0;      ///< a sequence number on the link
     std::uint64_t earlier_replay = 0;  ///< the last batch before the current replay
     bool deferred = false;
+    std::deque<Envelope> barriers;
   };
 
   bool is_behind(Slot slot, const Link& link) const {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "node/contract/flush_barrier.hpp"
 #include "node/testing/routing_fixture.hpp"
 
 namespace meshmq::node {
@@ -36,6 +37,14 @@ class SlowReplay : public PublishCommit {
     return ports.metrics.replays_deferred;
   }
 
+  /// What the peer has received, in order: 0 for a batch of hints, or the round of a flush barrier.
+  static std::vector<std::uint64_t> rounds(const Peer& peer) {
+    std::vector<std::uint64_t> all;
+    for (const Envelope& envelope : peer.received)
+      all.push_back(is_flush_barrier(envelope) ? envelope.message->id() : 0);
+    return all;
+  }
+
   Peer d{"d@h", Slot(4)};
   SessionPlacement placement{.promoted = {"b@h"}, .replay_targets = {c.slot, d.slot}};
 };
@@ -60,6 +69,61 @@ TEST_F(SlowReplay, AHintIsErasedOnlyAfterItsDeferredReplay) {
   settle(c);
   EXPECT_EQ(c.received.size(), 3U);
   EXPECT_EQ(rows(broker::RowKind::hint), 0);
+}
+
+TEST_F(SlowReplay, AFlushBarrierStaysBehindADeferredReplay) {
+  flap(2);
+  tell(SendFlushBarrier{c.slot, 1});
+  flap(1);
+  tell(SendFlushBarrier{c.slot, 2});
+  tell(SendFlushBarrier{c.slot, 3});
+  settle(c);
+  tell(SendFlushBarrier{c.slot, 4});
+  settle(c);
+  EXPECT_EQ(rounds(c), (std::vector<std::uint64_t>{0, 0, 1, 0, 2, 3, 4}));
+}
+
+TEST_F(SlowReplay, ADeferredReplayHoldsNoBarrierOfAnotherLink) {
+  flap(3);
+  tell(SendFlushBarrier{d.slot, 1});
+  exchange_frames(d);
+  EXPECT_EQ(rounds(d), (std::vector<std::uint64_t>{0, 0, 0, 1}));
+}
+
+TEST_F(SlowReplay, OnlyTheBarriersOfRoundsThatAreStillOpenAreHeld) {
+  flap(3);
+  std::vector<std::uint64_t> expected{0, 0, 0};
+  for (std::uint64_t round = 1; round <= 100; ++round) {
+    tell(SendFlushBarrier{c.slot, round});
+    if (round > 100 - open_flush_rounds_max) expected.push_back(round);
+  }
+  settle(c);
+  settle(c);
+  EXPECT_EQ(rounds(c), expected);
+}
+
+TEST_F(SlowReplay, AHeldBarrierIsSentWhenItsNodeNeedsNoReplayAnyMore) {
+  flap(3);
+  tell(SendFlushBarrier{c.slot, 1});
+  placement.replay_targets = {d.slot};
+  place(placement);
+  settle(c);
+  settle(c);
+  EXPECT_EQ(rounds(c), (std::vector<std::uint64_t>{0, 0, 1}));
+}
+
+TEST_F(SlowReplay, HeldBarriersDoNotReachTheNextProcessOfTheirNode) {
+  flap(3);
+  tell(SendFlushBarrier{c.slot, 7});
+  worker().link_down(c.link, now);
+  c.links.link_down(c.link, now);
+  tell(PeerDown{c.slot});
+  connect(c);
+  tell(SendFlushBarrier{c.slot, 1});
+  settle(c);
+  settle(c);
+  EXPECT_EQ(std::ranges::count(rounds(c), 7U), 0);
+  EXPECT_EQ(std::ranges::count(rounds(c), 1U), 1);
 }
 
 class ReplayWithRoom : public SlowReplay {
