@@ -63,7 +63,7 @@ class HintReplay {
   /// Sends a flush barrier to another node, behind every replay that is due for it.
   void send_barrier(Slot slot, const Envelope& barrier);
   void committed_here() { --uncommitted_here_; }
-  /// Its next process would mistake the held barriers for those of its own rounds.
+  /// Drops the barriers held for this node, whose next process would mistake them for its own rounds.
   void peer_down(Slot slot) { backpressure_.take_barriers(slot); }
   void peer_gone(Slot slot) { backpressure_.forget(slot); }
   std::uint64_t deferrals() const { return backpressure_.deferrals(); }
