@@ -44,7 +44,8 @@ def delayed(target: int, rtt: float) -> int:
 
 
 def start_mariadb(stack: contextlib.ExitStack, root: pathlib.Path) -> int:
-    port, options = free_port(), ["--no-defaults", f"--datadir={root}/mariadb-data", "--user=root"]
+    port = free_port()
+    options = ["--no-defaults", f"--datadir={root}/mariadb-data", f"--tmpdir={root}", "--user=root"]
     install = ["mariadb-install-db", *options, "--force", "--auth-root-authentication-method=normal"]
     subprocess.run(install, check=True, capture_output=True)
     listen = [f"--port={port}", "--bind-address=127.0.0.1", "--socket=socket", "--skip-name-resolve"]

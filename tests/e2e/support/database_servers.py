@@ -130,7 +130,9 @@ class MariaDb(Server):
 
     def options(self):
         small = ["--skip-innodb", "--default-storage-engine=MyISAM", "--skip-name-resolve"]
-        return ["--no-defaults", f"--datadir={self.directory}/data", "--user=root", *small]
+        # A starting server deletes all temporary tables in its tmpdir, also those of other servers.
+        directories = [f"--datadir={self.directory}/data", f"--tmpdir={self.directory}"]
+        return ["--no-defaults", *directories, "--user=root", *small]
 
     def prepare(self):
         by_tcp = "--auth-root-authentication-method=normal"
