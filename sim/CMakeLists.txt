@@ -46,9 +46,11 @@ meshmq_sim_test(combined FIXED 19609 OPTIONS --combined --without few_ids,small_
 meshmq_sim_test(late_import FIXED 1081 OPTIONS --combined)
 meshmq_sim_test(rare_failures FIXED 2837 4516 7147 8774 9314 11156 12280 13900 15208 15575 16207 19256 OPTIONS --combined)
 meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish,qos2,wills)
+meshmq_sim_test(long_wait SEEDS 200 OPTIONS --combined --with long_wait)
 meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all)
 # These scenarios depend on a race that only some seeds meet.
 meshmq_sim_test(stop_beside_paused_node SEEDS 200 OPTIONS --regression stop_beside_paused_node)
+meshmq_sim_test(slow_replay_at_failover SEEDS 100 OPTIONS --regression slow_replay_at_failover)
 meshmq_sim_test(last_disk_lost SEEDS 60 OPTIONS --regression last_disk_lost)
 meshmq_sim_test(power_loss_during_move SEEDS 60 OPTIONS --regression power_loss_during_move)
 meshmq_sim_test(crash_after_silent_move SEEDS 60 OPTIONS --regression crash_after_silent_move)

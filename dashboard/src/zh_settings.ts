@@ -176,6 +176,8 @@ export const zhSettings: Record<string, string> = {
     "其他节点为一个节点的客户端保存的遗嘱消息的总大小上限，以备该节点死亡",
   "Bytes queued for another node before backpressure is applied to publishers":
     "等待发往一个节点的字节数，超过后发布者会被减速",
+  "Maximum time that sessions wait for buffered messages after a restart or failover; their clients wait too, and messages that take longer can arrive out of order":
+    "重启或故障转移后，会话等待缓冲消息的最长时间；其客户端也随之等待，更晚到达的消息可能乱序",
   "Initial delay before reconnecting to an unreachable node": "成员失联后首次重新连接前的等待时间",
   "Maximum delay before reconnecting to an unreachable node": "重新连接失联成员前的最长等待时间",
   "Number of replication log entries kept for reconnecting nodes; a node that missed more receives a snapshot":

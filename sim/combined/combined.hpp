@@ -71,6 +71,10 @@ class Combined final : public Scenario {
   /// No packet passes between the node and the others.
   void isolate(const std::string& node, Micros time);
   void partition(const std::string& a, const std::string& b, Micros time);
+  /// Messages to the node are stuck for this time, while its control links work. That excuses nothing.
+  void congest(const std::string& from, const std::string& to, Micros time) {
+    network_.throttle(from, to, 1, time);
+  }
   void pause(const std::string& node, Micros time);
   void stall_disk(const std::string& node, Micros time);
   /// From now on the node's wall clock is wrong by this much, also after a restart.

@@ -119,13 +119,15 @@ constexpr Feature variations[] = {
     {"resubscribe", 40, [](Plan& p, Random&) { p.resubscribing = true; }, nullptr},
     {"limited_rate", 20, [](Plan& p, Random& r) { p.link_bytes_per_s = 200'000 << r.below(4); }, nullptr},
     {"few_ids", 10, lower_id_bounds, nullptr},
+    {"long_wait", 0, [](Plan& p, Random&) { p.config.replay_wait = std::chrono::seconds(30); }, nullptr},
     {"small_budget", 25, [](Plan& p, Random& r) { p.byte_budget = std::size_t{512} << r.below(5); }, nullptr},
 };
 
 void draw_features(std::span<const Feature> features, const PlanRequest& request, Plan& plan,
                    Random& random) {
   for (const Feature& feature : features) {
-    const bool chosen = request.features.empty() ? random.percent(feature.percent)
+    // A feature of 0 percent draws nothing, so that adding one does not change what the seeds do.
+    const bool chosen = request.features.empty() ? feature.percent != 0 && random.percent(feature.percent)
                                                  : std::ranges::count(request.features, feature.name) != 0;
     if (!chosen && std::ranges::count(request.with, feature.name) == 0) continue;
     if (std::ranges::count(request.without, feature.name) != 0) continue;

@@ -9,6 +9,7 @@
 #include "sim/combined/long_buffers.hpp"
 #include "sim/combined/maintenance.hpp"
 #include "sim/combined/minority.hpp"
+#include "sim/combined/slow_replays.hpp"
 #include "sim/combined/troubles.hpp"
 
 namespace meshmq::sim {
@@ -514,6 +515,8 @@ std::vector<Regression> regressions() {
       {"backlog_at_failover", {{"shipped_limits"}, "troubles"}, suffer<&Troubles::backlog>},
       {"order_after_restart", {{"qos2"}, "crashes", 4, 0}, switch_nodes_during_outage<false>},
       {"order_after_failover", {{"qos2"}, "losses", 4, 1}, switch_nodes_during_outage<true>},
+      {"slow_replay_at_restart", {{"long_wait"}, "crashes", 4, 0}, restart_with_slow_replay},
+      {"slow_replay_at_failover", {{"long_wait"}, "losses", 4, 1}, fail_over_with_slow_replay},
       {"group_hints_at_empty_node", {{"exclusive", "api"}, "losses", 3, 1}, crash_after_empty_start},
       {"answer_for_earlier_process", {{"exclusive"}, "crashes", 2, 0}, restart_with_request_pending},
       {"return_during_promotion", {{"large_journal", "api"}, "losses", 4, 1}, return_during_slow_promotion},

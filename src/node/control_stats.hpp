@@ -18,6 +18,7 @@ struct ControlStats {
   std::size_t session_copies = 0;  ///< complete replicas on other nodes
   Duration copy_lag{0};
   std::uint64_t promoted_sessions = 0;
+  std::uint64_t replay_timeouts = 0;
   std::uint64_t stored_ids_overflow = 0;
   std::uint64_t invariant_violations = 0;
   std::size_t session_store_bytes = 0;

@@ -96,6 +96,7 @@ struct Config {
   Duration forward_keep = std::chrono::minutes(5);      ///< cluster.forward_keep: retention of hints
   /// cluster.forward_keep_bytes: hints per unreachable node and worker
   std::size_t forward_keep_bytes = 32 * 1024 * 1024;
+  Duration replay_wait = std::chrono::seconds(2);        ///< cluster.replay_wait: see FlushWait
   Duration redial_min = std::chrono::milliseconds(200);  ///< cluster.redial_min
   Duration redial_max = std::chrono::seconds(5);         ///< cluster.redial_max
   Duration join_wait = std::chrono::seconds(15);         ///< cluster.join_wait: for `cluster join`

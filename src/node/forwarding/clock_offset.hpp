@@ -17,9 +17,11 @@ class ClockOffset {
   /// No frame is delayed this long, so a larger difference means that a clock was changed.
   static constexpr WallMillis step = 5000;
 
-  void observe(WallMillis sent_at, Now now) {
+  /// `delay_max` replaces `step` if the operator expects longer delays.
+  void observe(WallMillis sent_at, Now now, Duration delay_max = {}) {
     const WallMillis difference = now.wall - sent_at;
-    const bool starts_anew = !period_ends_ || difference > ahead() + step;
+    const bool starts_anew =
+        !period_ends_ || difference > ahead() + std::max<WallMillis>(step, delay_max.count());
     if (starts_anew || *period_ends_ <= now.mono) {
       previous_ = starts_anew ? difference : current_;
       current_ = difference;

@@ -43,5 +43,13 @@ TEST_F(ClockOffsetTest, FollowsALargeStepAtOnce) {
   EXPECT_EQ(after(1, -9000), -9000);
 }
 
+TEST_F(ClockOffsetTest, TakesNoExpectedDelayForAStep) {
+  after(1, 10);
+  offset.observe(now.wall - 19'000, now, std::chrono::seconds(20));
+  EXPECT_EQ(offset.ahead(), 10);
+  offset.observe(now.wall - 21'000, now, std::chrono::seconds(20));
+  EXPECT_EQ(offset.ahead(), 21'000);
+}
+
 }  // namespace
 }  // namespace meshmq::node

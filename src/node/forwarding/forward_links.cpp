@@ -327,7 +327,7 @@ void ForwardLinks::link_accepted(LinkId link, const std::string& origin, std::ui
 void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::ForwardFrame& frame,
                                   std::vector<Envelope>& received, Now now) {
   // Acceptance times are converted to our clock, so that expiry is the same on every node.
-  if (frame.sent_at != 0) in.clock.observe(frame.sent_at, now);
+  if (frame.sent_at != 0) in.clock.observe(frame.sent_at, now, config_.replay_wait);
   if (frame.kind == cluster::ForwardFrame::Kind::hello) {
     if (frame.hello.node != in.from.first || frame.hello.worker != in.from.second) {
       log_.warning("Closed the forwarding link from {}: it identifies itself as {}, worker {}", in.from.first,

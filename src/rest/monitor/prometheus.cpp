@@ -107,6 +107,9 @@ void add_durable_sessions(Exposition& page, const node::ControlStats& stats) {
              std::chrono::duration<double>(stats.copy_lag).count());
   page.counter("meshmq_sessions_woken_total",
                "Sessions promoted from a replica on this node after a failover", stats.promoted_sessions);
+  page.counter("meshmq_replay_timeouts_total",
+               "Times that sessions resumed before all buffered messages had arrived (cluster.replay_wait)",
+               stats.replay_timeouts);
   page.counter("meshmq_session_store_dedup_overflow_total",
                "IDs of QoS 2 messages that were erased from the disk early, at its limit",
                stats.stored_ids_overflow);

@@ -1,5 +1,6 @@
 #include "node/sessions/moves/arrivals.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/sessions/directory/session_directory.hpp"
@@ -7,10 +8,11 @@
 
 namespace meshmq::node {
 
-void Arrivals::add(const std::string& client_id, MoveId source, RowStamp stamp, Now now) {
+void Arrivals::add(const std::string& client_id, MoveId source, Cause cause, RowStamp stamp, Now now) {
   Arrival& arrival = arrivals_[client_id];
   arrival.stamp = stamp;
   arrival.since = now.mono;
+  arrival.cause = cause;
   clients_[source] = client_id;
   arrival.sources.push_back(std::move(source));
 }
@@ -91,8 +93,12 @@ bool Arrivals::has_source(const std::string& client_id, const std::string& node)
 
 bool Arrivals::is_behind(const std::string& client_id, Now now) const {
   const auto it = arrivals_.find(client_id);
-  return it != arrivals_.end() && !it->second.has_caught_up(it->second.sources.back()) &&
-         now.mono - it->second.since < MoveTimeouts::catch_up_wait;
+  if (it == arrivals_.end() || it->second.has_caught_up(it->second.sources.back())) return false;
+  // A session that left before the replay of buffered messages would get them after newer ones.
+  const Duration for_replay = it->second.cause == Cause::promotion
+                                  ? context_.ports.replay_wait() + MoveTimeouts::promoted_routes_wait
+                                  : Duration(0);
+  return now.mono - it->second.since < std::max(MoveTimeouts::catch_up_wait, for_replay);
 }
 
 std::string Arrivals::client_of(const MoveId& source) const {

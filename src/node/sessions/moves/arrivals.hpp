@@ -17,8 +17,10 @@ class Arrivals {
  public:
   explicit Arrivals(MoveContext& context) : context_(context) {}
 
+  enum class Cause : std::uint8_t { move, promotion };
+
   /// `stamp`: what the session is registered with.
-  void add(const std::string& client_id, MoveId source, RowStamp stamp, Now now);
+  void add(const std::string& client_id, MoveId source, Cause cause, RowStamp stamp, Now now);
   /// Nothing more will be relayed by this source. Returns the client id; empty: the source is unknown.
   std::string end_source(const MoveId& source, Now now);
   /// Returns the clients whose sessions were arriving from that node.
@@ -41,6 +43,7 @@ class Arrivals {
     std::vector<MoveId> sources;    ///< the newest last
     std::vector<MoveId> caught_up;  ///< those that have sent wire::CaughtUp
     TimePoint since{};              ///< of the newest source
+    Cause cause = Cause::move;      ///< likewise
 
     bool has_caught_up(const MoveId& source) const {
       return std::find(caught_up.begin(), caught_up.end(), source) != caught_up.end();

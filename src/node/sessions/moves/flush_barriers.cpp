@@ -1,6 +1,9 @@
 #include "node/sessions/moves/flush_barriers.hpp"
 
+#include <fmt/ranges.h>
+
 #include <variant>
+#include <vector>
 
 #include "base/bytes.hpp"
 #include "node/contract/flush_barrier.hpp"
@@ -62,12 +65,27 @@ void FlushBarriers::write_rows(Now now) {
   if (asked_ && now.mono - begun_ >= (waiting_.empty() ? gap : barrier_timeout)) begin(now);
 }
 
+void FlushBarriers::note_timeout(std::uint64_t round) {
+  ++timeouts_;
+  std::vector<std::string_view> late;
+  if (const auto oldest = waiting_.lower_bound(round); oldest != waiting_.end()) {
+    for (const auto& [node, workers] : oldest->second) late.push_back(node);
+  }
+  if (late.empty()) late.push_back(config_.name);  // the round has not even begun
+  log_.warning(
+      "Sessions resume without waiting further for {}: cluster.replay_wait = {} ms has elapsed. "
+      "Messages that are still buffered there can arrive after newer ones",
+      fmt::join(late, ", "), timeout().count());
+}
+
 bool FlushWait::is_over(Now now) {
   if (round_ == 0) {
     round_ = barriers_.ask();
     since_ = now.mono;
   }
-  const bool over = barriers_.has_passed(round_) || since_ + timeout <= now.mono;
+  const bool passed = barriers_.has_passed(round_);
+  const bool over = passed || since_ + barriers_.timeout() <= now.mono;
+  if (over && !passed) barriers_.note_timeout(round_);
   if (over) round_ = 0;
   // A barrier can be lost with a link.
   if (!over && since_ + FlushBarriers::barrier_timeout <= now.mono) barriers_.ask();

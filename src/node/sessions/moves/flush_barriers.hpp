@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/log.hpp"
 #include "base/time.hpp"
 #include "cluster/cluster.hpp"
 #include "node/contract/config.hpp"
@@ -26,8 +27,8 @@ class FlushBarriers final : public ControlPart {
   static constexpr Duration interval{1};
   static constexpr Duration barrier_timeout{200};
 
-  FlushBarriers(const Config& config, ControlPorts& ports, cluster::Cluster& cluster)
-      : config_(config), ports_(ports), cluster_(cluster) {}
+  FlushBarriers(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, Logger log)
+      : config_(config), ports_(ports), cluster_(cluster), log_(log) {}
 
   /// Called with a completed round, which also covers earlier ones.
   std::function<void(std::uint64_t round)> on_passed;
@@ -38,6 +39,10 @@ class FlushBarriers final : public ControlPart {
     return last_ + 1;
   }
   bool has_passed(std::uint64_t round) const { return round <= passed_; }
+  Duration timeout() const { return config_.replay_wait; }
+  /// A FlushWait has ended before this round passed.
+  void note_timeout(std::uint64_t round);
+  std::uint64_t timeouts() const { return timeouts_; }
   void handle(const FlushBarrierPassed& m, Now now);
   void handle(const FlushBarrierWanted&, Now) { ask(); }
   void peer(const PeerEvent& event, Now now) override;
@@ -53,6 +58,8 @@ class FlushBarriers final : public ControlPart {
   const Config& config_;
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
+  const Logger log_;
+  std::uint64_t timeouts_ = 0;
   bool asked_ = false;
   std::uint64_t last_ = 0;
   std::uint64_t passed_ = 0;
@@ -61,11 +68,10 @@ class FlushBarriers final : public ControlPart {
   std::map<std::uint64_t, std::map<std::string, std::uint16_t, std::less<>>> waiting_;
 };
 
-/// Waits, for a limited time, until everything that running nodes have buffered for this one has arrived.
+/// [cluster.replay_wait] Waits, for a limited time, until everything that running nodes have buffered for
+/// this one has arrived.
 class FlushWait {
  public:
-  static constexpr Duration timeout = std::chrono::seconds(2);
-
   explicit FlushWait(FlushBarriers& barriers) : barriers_(barriers) {}
 
   /// To be polled. The first call begins a wait, and so does the one after it has returned true.

@@ -248,7 +248,7 @@ void IncomingMoves::import_snapshots(const std::string& client_id, Claim& claim,
   claim.adopting = true;
   for (auto& [number, request] : received) {
     requests_.erase(number);
-    context_.arrivals.add(client_id, {request.node, number}, claim.stamp, now);
+    context_.arrivals.add(client_id, {request.node, number}, Arrivals::Cause::move, claim.stamp, now);
     const WallMillis ahead = ports.clock_ahead_of(request.node);
     ports.to_home(client_id,
                   SessionImport{client_id, std::move(request.snapshot), std::exchange(newer, false), ahead,

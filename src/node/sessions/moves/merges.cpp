@@ -62,7 +62,8 @@ bool Merges::promote(const std::string& primary, const ClientRow& row, SessionPr
   if (promoted.newer && own.time < row.void_before)
     context_.ports.to_home(client_id, SessionExport{client_id, true});
   promoted_.push_back({primary, ++context_.last_request});
-  context_.arrivals.add(client_id, promoted_.back(), directory.register_promoted(client_id, row), now);
+  context_.arrivals.add(client_id, promoted_.back(), Arrivals::Cause::promotion,
+                        directory.register_promoted(client_id, row), now);
   context_.ports.to_home(client_id, std::move(promoted));
   return true;
 }

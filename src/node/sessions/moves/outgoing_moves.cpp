@@ -300,6 +300,8 @@ void OutgoingMoves::tick_queue(Now now) {
   if (reports) progress_reported_at_ = now.mono;
   std::set<std::string> queued;
   for (const auto& [client_id, out] : exports_) {
+    // A wait for a replay can outlast the request's time-out, and a retry would then be answered with "none".
+    if (out.phase == Phase::waiting && reports && !out.to.node.empty()) report_progress(out);
     if (out.phase == Phase::queued && (reports || out.to.node.empty())) queued.insert(client_id);
   }
   for (const std::string& client_id : queued) {
