@@ -37,7 +37,7 @@ void fail_over_with_slow_replay(Combined& run) {
   const std::vector<std::string> ring = nodes_from_subscriber(run);
   const Micros delay = buffer_messages(run, ring);
   run.congest(ring[3], ring[1], delay);
-  run.visit(0, ring[2], true);
+  run.visit(0, ring[1 + run.up_to(2)], true);
   run.wait(delay + 5_s);
 }
 

@@ -5,7 +5,7 @@
 
 namespace meshmq::sim {
 
-/// The subscriber reconnects to a node other than that of the replica, so its session also has to move.
+/// The subscriber reconnects to the node of the replica, or to another one, to which its session has to move.
 void fail_over_with_slow_replay(Combined& run);
 void restart_with_slow_replay(Combined& run);
 

@@ -1,6 +1,7 @@
 #pragma once
 // Settings of a node's pure core, each with its configuration key.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -87,6 +88,9 @@ struct Config {
   bool pauses_minority() const { return partition_handling == "pause_minority"; }
   /// A publisher that has been silent this long loses at most a tenth of its rate to the commit delay.
   Duration occasional_after() const { return 10 * store_commit_delay; }
+  /// The other time-outs of a failover allow for this much. An operator who asks for more prefers order.
+  static constexpr Duration replay_wait_default = std::chrono::seconds(2);
+  Duration extra_replay_wait() const { return std::max(replay_wait - replay_wait_default, Duration(0)); }
 
   Duration connack_wait = std::chrono::seconds(1);  ///< cluster.connack_wait
   Duration suback_wait = std::chrono::seconds(5);   ///< cluster.suback_wait
@@ -96,7 +100,7 @@ struct Config {
   Duration forward_keep = std::chrono::minutes(5);      ///< cluster.forward_keep: retention of hints
   /// cluster.forward_keep_bytes: hints per unreachable node and worker
   std::size_t forward_keep_bytes = 32 * 1024 * 1024;
-  Duration replay_wait = std::chrono::seconds(2);        ///< cluster.replay_wait: see FlushWait
+  Duration replay_wait = replay_wait_default;            ///< cluster.replay_wait: see FlushWait
   Duration redial_min = std::chrono::milliseconds(200);  ///< cluster.redial_min
   Duration redial_max = std::chrono::seconds(5);         ///< cluster.redial_max
   Duration join_wait = std::chrono::seconds(15);         ///< cluster.join_wait: for `cluster join`

@@ -11,16 +11,6 @@
 
 namespace meshmq::node {
 
-namespace {
-
-/// cluster.start_wait allows for a promotion with the default cluster.replay_wait. A higher one prolongs it.
-Duration extra_replay_wait(const Config& config) {
-  constexpr Duration allowed_for = std::chrono::seconds(2);
-  return std::max(config.replay_wait - allowed_for, Duration(0));
-}
-
-}  // namespace
-
 SessionReplication::SessionReplication(const ReplicationContext& context, std::uint64_t incarnation,
                                        Sessions& sessions, FlushBarriers& flush_barriers, Alarms& alarms)
     : context_(context),
@@ -113,7 +103,7 @@ void SessionReplication::settle(Now now) {
   }
   const Duration waited = now.mono - *asking_since_;
   const Duration timeout = context_.config.start_wait;
-  const Duration longest = timeout + promotion_wait_ + extra_replay_wait(context_.config);
+  const Duration longest = timeout + promotion_wait_ + context_.config.extra_replay_wait();
   if (stage_ == Stage::giving_up) {
     if (waited >= longest + broker::SessionJournal::disk_timeout) serve(now);
     return;

@@ -1,6 +1,5 @@
 #include "node/sessions/moves/arrivals.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "node/sessions/directory/session_directory.hpp"
@@ -93,12 +92,15 @@ bool Arrivals::has_source(const std::string& client_id, const std::string& node)
 
 bool Arrivals::is_behind(const std::string& client_id, Now now) const {
   const auto it = arrivals_.find(client_id);
-  if (it == arrivals_.end() || it->second.has_caught_up(it->second.sources.back())) return false;
-  // A session that left before the replay of buffered messages would get them after newer ones.
-  const Duration for_replay = it->second.cause == Cause::promotion
-                                  ? context_.ports.replay_wait() + MoveTimeouts::promoted_routes_wait
-                                  : Duration(0);
-  return now.mono - it->second.since < std::max(MoveTimeouts::catch_up_wait, for_replay);
+  return it != arrivals_.end() && !it->second.has_caught_up(it->second.sources.back()) &&
+         (now.mono - it->second.since < MoveTimeouts::catch_up_wait || awaits_replay(client_id));
+}
+
+bool Arrivals::awaits_replay(const std::string& client_id) const {
+  if (!context_.ports.awaits_long_replays()) return false;
+  const auto it = arrivals_.find(client_id);
+  return it != arrivals_.end() && it->second.cause == Cause::promotion &&
+         !it->second.has_caught_up(it->second.sources.back());
 }
 
 std::string Arrivals::client_of(const MoveId& source) const {

@@ -36,6 +36,9 @@ class Arrivals {
   bool has_source(const std::string& client_id, const std::string& node) const;
   /// Messages that are older than those which the session buffers may still be relayed.
   bool is_behind(const std::string& client_id, Now now) const;
+  /// With a raised cluster.replay_wait, a promoted session neither moves nor gets its client until its
+  /// promotion ends, because either would release the messages that it holds back for their order.
+  bool awaits_replay(const std::string& client_id) const;
 
  private:
   struct Arrival {

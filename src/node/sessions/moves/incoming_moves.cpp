@@ -410,7 +410,8 @@ void IncomingMoves::time_out(Claims::iterator it, Now now) {
                        (context_.directory.has_session(client_id) && !context_.outgoing.has_left(client_id));
   // [MQTT-3.2.2-5] Session Present 0 would make the client discard its own unacknowledged messages.
   if (!claim.clean_start && claim.wanted() &&
-      (context_.ports.refuses_second_session() || (!is_here && is_within_reach(client_id, claim))))
+      (context_.ports.refuses_second_session() || context_.arrivals.awaits_replay(client_id) ||
+       (!is_here && is_within_reach(client_id, claim))))
     refuse_waiters(client_id, claim);
   if (!claim.asked.empty()) {
     if (claim.for_client && !is_here)
@@ -433,7 +434,7 @@ bool IncomingMoves::needs_replica(const std::string& client_id, const Claim& cla
   SessionMovesPorts& ports = context_.ports;
   const SessionDirectory& directory = context_.directory;
   if (claim.clean_start) return false;
-  if (ports.rows_are_missing()) return true;
+  if (ports.rows_are_missing() || context_.arrivals.awaits_replay(client_id)) return true;
   for (const ClientTable::Holder& holder : directory.holders(client_id)) {
     // Rows older than this node's are not requested, even if ours is that of a forwarding entry.
     if (directory.has_session(client_id) && holder.row.stamp < directory.row_of(client_id).stamp) break;

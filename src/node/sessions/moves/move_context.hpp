@@ -49,8 +49,8 @@ class SessionMovesPorts {
   }
   /// A replica that may have the client's session is being promoted.
   virtual bool is_in_promotion(const std::string& /*client_id*/) { return false; }
-  /// How long a promotion waits for buffered messages: see FlushWait.
-  virtual Duration replay_wait() const { return Duration(0); }
+  /// cluster.replay_wait is above its default.
+  virtual bool awaits_long_replays() const { return false; }
   /// The node has been heard just now.
   virtual bool responds(const std::string&) const { return false; }
   /// A replica is about to be promoted whose primary has no directory rows, or outdated ones.
@@ -89,8 +89,6 @@ struct MoveTimeouts {
   static constexpr Duration adopt_wait = std::chrono::seconds(15);
   /// A session that has arrived may move on after this time, even without wire::CaughtUp.
   static constexpr Duration catch_up_wait = broker::ArrivalBuffer::buffering_max;
-  /// What a promoted session is given to publish its routes, before cluster.replay_wait begins.
-  static constexpr Duration promoted_routes_wait = std::chrono::seconds(1);
   /// Messages that were matched with the old routes are in transit for no longer than this...
   static constexpr Duration settle_wait = Duration(200);
   /// ... except for stragglers, for which the forwarding entry stays this long.
