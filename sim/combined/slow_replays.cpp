@@ -11,7 +11,7 @@ namespace {
 /// The nodes in the order of the ring, from the subscriber's on. The second has its replica.
 std::vector<std::string> nodes_from_subscriber(const Combined& run) {
   std::vector<std::string> ring = run.nodes();
-  std::ranges::rotate(ring, std::ranges::find(ring, run.node_of(0)));
+  std::rotate(ring.begin(), std::ranges::find(ring, run.node_of(0)), ring.end());
   return ring;
 }
 
