@@ -25,12 +25,13 @@ connected ones, and one offline device in {sample}. Of these, up to {wake_rate:,
 node and stay for {awake} seconds; all connect at the end. A ledger compares every acknowledged message with the
 deliveries. Publishers skip messages while their in-flight windows are full, so the acknowledged rate can be below the
 offered one. A disconnected client reconnects to the node with the fewest connections and does not subscribe again; "no
-session" counts those that got a new session, into which the old one must be merged. One that is refused with 0x89 tries
-again within a second. Clients reach all nodes during the partition. A recovery lasts until all clients are connected
-and all nodes are ready and have a replica. Latency is from publish to delivery, and includes the 20 ms polling interval
-of the load processes. It is given as p50 / p99 in milliseconds for *bystanders*, which have kept their connection so
-far in the step, for *moved* devices, which have had to reconnect, and for *woken* ones, where it counts from waking at
-the earliest. Memory is the private anonymous memory of the largest node at the end of the step."""
+session" counts those that got a new session, into which the old one must be merged. One that is refused with 0x89
+(Server busy) tries again within a second. Clients reach all nodes during the partition. A recovery lasts until all
+clients are connected and all nodes are ready and have a replica. Latency is from publish to delivery, and includes the
+20 ms polling interval of the load processes. It is given as p50 / p99 in milliseconds for *bystanders*, which have kept
+their connection so far in the step, for *moved* devices, which have had to reconnect, and for *woken* ones, where it
+counts from waking at the earliest. Memory is the private anonymous memory of the largest node at the end of the
+step."""
 GROUPS = (BYSTANDERS, MOVED, WOKEN)
 COLUMNS = ("Step", "Seconds", "Acknowledged/s", *(f"{group.title()}, ms" for group in GROUPS), "Refused", "Duplicates")
 
@@ -46,7 +47,7 @@ class ScaleRun:
 
     def run(self) -> None:
         self.fleet.start(self.options.nodes, self.options.clients, {"cluster.partition_handling": self.options.mode})
-        self.report.table(*COLUMNS, "Disconnected", "No session", "0x89", "Memory, MB", "Load's CPU, cores")
+        self.report.table(*COLUMNS, "Disconnected", "No session", "Server busy", "Memory, MB", "Load's CPU, cores")
         self.populate()
         self.fleet.command("set_rates", self.options.rate, 0)
         self.fleet.command("set_wake_rate", self.options.wake_rate)
