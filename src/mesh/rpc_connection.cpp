@@ -108,11 +108,13 @@ Answer rpc_call(const RpcTarget& target, std::string_view module, std::string_vi
     if (was_reached(answer)) return answer;
   }
   Answer here = call_once(target, loopback, module, function, arguments, wait);
-  if (was_reached(here)) return here;
+  // Without a known port, the node that answers on the loopback address can be another one of this host.
+  const bool may_be_another = !here && here.error().error == LinkError::tls_failed && target.port_here == 0;
+  if (was_reached(here) && !may_be_another) return here;
   // Its data directory may be seen from outside of a container that has a network of its own.
   Answer elsewhere = call_once(target, {}, module, function, arguments, wait);
   const bool silent = !elsewhere && elsewhere.error().error == LinkError::timed_out;
-  return was_reached(elsewhere) && !silent ? elsewhere : here;
+  return may_be_another || (was_reached(elsewhere) && !silent) ? elsewhere : here;
 }
 
 }  // namespace meshmq::mesh

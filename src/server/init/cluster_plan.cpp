@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <re2/re2.h>
+#include <strings.h>
 
 #include <algorithm>
 
@@ -39,7 +40,10 @@ Result<void> ClusterPlan::check() const {
       if (kind_of_host(host) == HostKind::invalid && !(list == &names && is_wildcard_name(host)))
         return fail(Errc::invalid_argument,
                     "'" + printable(host) + "' is not the name or IP address of a host");
-      if (std::ranges::count(*list, host) > 1)
+      const auto is_same = [&](const std::string& other) {
+        return ::strcasecmp(other.c_str(), host.c_str()) == 0;
+      };
+      if (std::ranges::count_if(*list, is_same) > 1)
         return fail(Errc::invalid_argument, host + " would appear twice");
     }
   }

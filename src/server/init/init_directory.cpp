@@ -12,6 +12,7 @@
 #include <sstream>
 #include <tuple>
 
+#include "config/source/source.hpp"
 #include "os/private_file.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/init/cluster_plan.hpp"
@@ -49,6 +50,15 @@ Result<void> replace_keeping_access(const std::string& path, std::string_view co
   return rename_durably(temporary, path);
 }
 
+/// The host in node.name; empty if the file does not set it.
+std::string configured_host(const std::string& conf) {
+  std::string host;
+  for (const config::Setting& setting : config::parse_file(conf, "meshmq.conf").settings) {
+    if (setting.key == "node.name") host = setting.value.substr(setting.value.find('@') + 1);
+  }
+  return host;
+}
+
 }  // namespace
 
 Result<std::string> InitDirectory::read(const std::string& name) const {
@@ -68,6 +78,12 @@ std::vector<std::string> InitDirectory::hosts() const {
     if (kind_of_host(name) != HostKind::invalid && !is_missing(entry.path() / "meshmq.conf"))
       found.push_back(name);
   }
+  // A backup such as 10.0.0.1.bak has a valid host name too, but configures the node of another folder.
+  const std::vector<std::string> folders = found;
+  std::erase_if(found, [&](const std::string& folder) {
+    const std::string host = configured_host(read(folder + "/meshmq.conf").value_or(""));
+    return host != folder && std::ranges::count(folders, host) != 0;
+  });
   std::ranges::sort(found);
   return found;
 }
