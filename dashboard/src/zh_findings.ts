@@ -93,6 +93,16 @@ export const zhFindings: Record<string, string> = {
   "Set {key} = {value} in these queues: {names}.": "请为这些队列设置 {key} = {value}：{names}。",
   "Set {key} = {value} in these resources: {names}.": "请为这些资源设置 {key} = {value}：{names}。",
   "Set {key} = {value}.": "请设置 {key} = {value}。",
+  "the node would not start again, because its configuration, ACL or certificate files have errors":
+    "配置、ACL 或证书文件有错误，节点将无法再次启动",
+  "Run `meshmq check-config` on that host, and correct the errors that it lists.":
+    "请在该主机上运行 `meshmq check-config`，并改正其列出的错误。",
+  "the certificate in node.ssl_dist_optfile is not valid for {host}, so other nodes reject new links to this node":
+    "node.ssl_dist_optfile 中的证书对 {host} 无效，其他节点会拒绝与此节点建立新连接",
+  "Install the certificate and the key that were issued for this host.": "请安装为此主机签发的证书和私钥。",
+  "listeners are stopped, and accept no clients ({ids})": "监听器已停止，不接受客户端（{ids}）",
+  "Run `meshmq_ctl listeners start <Identifier>`, or disable listeners that you do not need.":
+    "请运行 `meshmq_ctl listeners start <Identifier>`，或停用不需要的监听器。",
   "the client sent DISCONNECT": "客户端发送了 DISCONNECT",
   "the connection closed without DISCONNECT": "连接在没有 DISCONNECT 的情况下关闭",
   "the node sent its clients to other nodes": "节点已将客户端转移到其他节点",

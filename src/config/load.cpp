@@ -443,8 +443,7 @@ class Loader {
   }
 
   void check_listener(const Listener& listener) {
-    if (listener.has_tls()) return warn_of_names_without_proof(listener);
-    if (listener.proxy_protocol) return;
+    if (listener.has_tls() || listener.proxy_protocol) return;
     for (const auto& [last, value] :
          {std::pair("peer_cert_as_username", listener.tls.peer_cert_as_username),
           std::pair("peer_cert_as_clientid", listener.tls.peer_cert_as_clientid)}) {
@@ -452,18 +451,6 @@ class Loader {
       error_at(fmt::format("listener.{}.{}.{}", listener.kind, listener.name, last),
                "requires proxy_protocol: without it this listener receives no client certificate");
     }
-  }
-
-  /// An operator who takes names from certificates may assume that every client's name is verified.
-  void warn_of_names_without_proof(const Listener& listener) {
-    const tls::Options& tls = listener.tls;
-    const bool username = tls.peer_cert_as_username != tls::PeerCertAs::nothing;
-    if (tls.verify_peer || (!username && tls.peer_cert_as_clientid == tls::PeerCertAs::nothing)) return;
-    const std::string key = fmt::format("listener.{}.{}", listener.kind, listener.name);
-    result_.warnings.push_back(
-        fmt::format("!!!! {}.peer_cert_as_{}: client certificates are not requested, so clients can claim "
-                    "any identity. Set {}.verify = verify_peer and fail_if_no_peer_cert = true.",
-                    key, username ? "username" : "clientid", key));
   }
 
   void check_together() {

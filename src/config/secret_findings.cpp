@@ -34,12 +34,27 @@ void check_public_api_secret(const Management& management, Findings& found) {
                    "Set it to a secret."});
 }
 
+/// An operator who takes names from certificates may assume that every client's name is verified.
+void check_unverified_names(const Listener& listener, Findings& found) {
+  const tls::Options& options = listener.tls;
+  const bool username = options.peer_cert_as_username != tls::PeerCertAs::nothing;
+  const bool client_id = options.peer_cert_as_clientid != tls::PeerCertAs::nothing;
+  if (!listener.has_tls() || options.verify_peer || (!username && !client_id)) return;
+  const std::string key = fmt::format("listener.{}.{}", listener.kind, listener.name);
+  found.push_back({"unverified_names", Severity::serious,
+                   fmt::format("{}.peer_cert_as_{}: client certificates are not requested, so clients can "
+                               "claim any identity",
+                               key, username ? "username" : "clientid"),
+                   fmt::format("Set {}.verify = verify_peer and fail_if_no_peer_cert = true.", key)});
+}
+
 }  // namespace
 
 Findings secret_findings(const Config& config) {
   Findings found;
   const Mesh& mesh = config.mesh;
   check_public_api_secret(config.management, found);
+  for (const Listener& listener : config.listeners) check_unverified_names(listener, found);
   if (!mesh.previous_cookie.empty()) {
     found.push_back({"previous_cookie", Severity::warning, "node.previous_cookie is still accepted",
                      "Remove it once all nodes have the new node.cookie."});

@@ -1,5 +1,5 @@
 #pragma once
-// Public secrets, and unfinished changes of the cookie or of inter-node TLS.
+// Public secrets, unverified client names, and unfinished changes of the cookie or of inter-node TLS.
 
 #include "base/finding.hpp"
 #include "config/contract/config.hpp"

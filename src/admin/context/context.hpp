@@ -120,8 +120,7 @@ class Context {
     if (host.stopping()) return "stopping";
     if (control.stats().store_refusing) return "disk writes are failing";
     if (std::string why = control.hindrance(); !why.empty()) return why;
-    if (std::string why = access == nullptr ? "" : access->hindrance(); !why.empty()) return why;
-    return has_closed() ? "all MQTT listeners were stopped by an operator" : std::string();
+    return access == nullptr ? "" : access->hindrance();
   }
   /// The largest value that each counter has had, this one included.
   std::uint64_t peak(const std::string& counter, std::uint64_t value) {
@@ -155,14 +154,6 @@ class Context {
   Audit audit;  ///< shared by all management interfaces
 
  private:
-  bool has_closed() const {
-    const auto all = host.listeners();
-    const auto is_for_clients = [](const ListenerInfo& one) { return one.id.starts_with("mqtt:"); };
-    return std::any_of(all.begin(), all.end(), is_for_clients) &&
-           std::none_of(all.begin(), all.end(),
-                        [&](const ListenerInfo& one) { return is_for_clients(one) && one.running; });
-  }
-
   std::uint64_t last_ = 0;
   std::uint64_t message_writes_ = 0;
   std::map<node::OperationId, OperationDone> operations_;

@@ -19,10 +19,12 @@ using BundleFiles = std::map<std::string, std::string>;
 class Diagnostics {
  public:
   virtual ~Diagnostics() = default;
-  /// Public secrets and anonymous access. Cheap, because health checks call `status`.
+  /// Public secrets and open access. Cheap, because health checks call `status`.
   virtual Findings exposure_findings() const = 0;
-  /// The rest of the production checklist, and the recommended settings.
+  /// The rest of the production checklist, the recommended settings, and what check_files() last found.
   virtual Findings checklist_findings() const = 0;
+  /// Reads the files that the next start needs. It calls `done` later.
+  virtual void check_files(const std::function<void()>& done) = 0;
 
   /// Compares the dashboard users' stored passwords with the well-known one. It may call `done` at once.
   virtual void check_stored_passwords(const std::function<void()>& done) = 0;

@@ -49,6 +49,8 @@ constexpr AlarmRemedy alarm_remedies[] = {
      "Set the same cluster.partition_handling on all nodes."},
     {"partition", Severity::serious, "Repair the network between the nodes."},
     {"minority_paused", Severity::serious, "Start the other nodes, or repair the network between them."},
+    {"cluster_links", Severity::serious,
+     "Correct the named cause; see \"Nodes do not form a cluster\" under \"Troubleshooting\" in the manual."},
     {"forward_buffer_full/", Severity::serious, "Repair the link, or start or remove that node."},
     {"auth_backend_down/", Severity::serious, "Repair the backend; see `meshmq_ctl auth status`."},
     {"resource/", Severity::warning, "Repair the destination; see `meshmq_ctl sinks list`."},
@@ -63,6 +65,21 @@ void add_alarm_findings(Context& context, Findings& found) {
         alarm_remedies, [&](const AlarmRemedy& one) { return alarm.name.starts_with(one.prefix); });
     if (row.remedy != nullptr) found.push_back({alarm.name, row.severity, alarm.message, row.remedy});
   }
+}
+
+void add_listener_findings(const Host& host, Findings& found) {
+  const auto is_for_clients = [](const ListenerInfo& listener) { return listener.id.starts_with("mqtt:"); };
+  std::vector<std::string> stopped;
+  for (const ListenerInfo& listener : host.stopped_listeners()) {
+    if (is_for_clients(listener)) stopped.push_back(listener.id);
+  }
+  if (stopped.empty() || host.stopping()) return;
+  Finding finding{
+      "listener_stopped", Severity::warning,
+      fmt::format("listeners are stopped, and accept no clients ({})", fmt::join(stopped, ", ")),
+      "Run `meshmq_ctl listeners start <Identifier>`, or disable listeners that you do not need."};
+  if (std::ranges::none_of(host.listeners(), is_for_clients)) finding.severity = Severity::serious;
+  found.push_back(std::move(finding));
 }
 
 struct ClientCheck {
@@ -112,6 +129,7 @@ Findings all_findings(Context& context, const std::vector<node::QueryReply>& rep
   if (context.diagnostics != nullptr)
     std::ranges::move(context.diagnostics->checklist_findings(), std::back_inserter(found));
   add_alarm_findings(context, found);
+  add_listener_findings(context.host, found);
   add_client_findings(replies, found);
   if (const std::string why = context.hindrance(); !why.empty()) {
     found.push_back({"not_ready", Severity::warning, "the node is not ready for clients: " + why,
@@ -168,7 +186,9 @@ void find_on_this_node(Context& context, Now now, const std::function<void(const
     const auto report = [&context, done, replies = std::move(replies)] {
       done(all_findings(context, replies));
     };
-    context.diagnostics != nullptr ? context.diagnostics->check_stored_passwords(report) : report();
+    if (context.diagnostics == nullptr) return report();
+    context.diagnostics->check_files(
+        [&context, report] { context.diagnostics->check_stored_passwords(report); });
   };
   context.query(node::QueryKind::client_problems, {}, now, collect);
 }

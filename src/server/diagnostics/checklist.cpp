@@ -26,13 +26,6 @@ bool admits_any_host(const config::Listener& listener) {
   return rules.allow(unlisted_address);
 }
 
-bool takes_unverified_names(const config::Listener& listener) {
-  const tls::Options& options = listener.tls;
-  return listener.has_tls() && !options.verify_peer &&
-         (options.peer_cert_as_username != tls::PeerCertAs::nothing ||
-          options.peer_cert_as_clientid != tls::PeerCertAs::nothing);
-}
-
 class Checklist {
  public:
   Checklist(const config::Config& config, const NodeFacts& facts) : config_(config), facts_(facts) {}
@@ -71,7 +64,6 @@ class Checklist {
     Names open;
     Names plain;
     Names proxied;
-    Names unverified;
     for (const config::Listener& listener : config_.listeners) {
       if (listener.kind == "unix" || config::is_loopback(listener.host)) continue;
       const std::string key = fmt::format("listener.{}.{}", listener.kind, listener.name);
@@ -79,11 +71,7 @@ class Checklist {
       // A load balancer usually terminates TLS.
       if (!listener.has_tls() && !listener.proxy_protocol) plain.push_back(key);
       if (listener.proxy_protocol && admits_any_host(listener)) proxied.push_back(key);
-      if (takes_unverified_names(listener)) unverified.push_back(key);
     }
-    add_for(unverified, {"unverified_names", Severity::serious,
-                         "names are taken from certificates, but clients need none",
-                         "Set the listener's verify = verify_peer and fail_if_no_peer_cert = true."});
     add_for(open,
             {"open_acl", Severity::warning, "every client may use topics that no ACL rule names",
              "Allow what clients need, end the ACL with `{deny, all}.`, and keep zone.*.enable_acl on."});

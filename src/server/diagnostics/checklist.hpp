@@ -25,7 +25,7 @@ struct NodeFacts {
   std::vector<std::string> pending_keys{};  ///< changed, but not in effect until a restart
 };
 
-/// Public secrets and anonymous access.
+/// Public secrets, anonymous access and unverified client names.
 Findings check_exposure(const config::Config& config);
 /// Everything else.
 Findings check_deployment(const config::Config& config, const NodeFacts& facts);

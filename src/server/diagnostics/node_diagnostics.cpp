@@ -100,7 +100,12 @@ Findings NodeDiagnostics::checklist_findings() const {
   std::ranges::move(
       check_recommendations(loaded, control.queues().catalog(), control.integration().catalog()),
       std::back_inserter(found));
+  std::ranges::copy(files_.findings(), std::back_inserter(found));
   return found;
+}
+
+void NodeDiagnostics::check_files(const std::function<void()>& done) {
+  files_.run(*context_, conf_.sources_of_next_start(), done);
 }
 
 void NodeDiagnostics::check_stored_passwords(const std::function<void()>& done) {

@@ -4,6 +4,7 @@
 #include "admin/context/context.hpp"
 #include "admin/context/diagnostics.hpp"
 #include "server/diagnostics/checklist.hpp"
+#include "server/diagnostics/file_check.hpp"
 #include "server/diagnostics/stored_passwords.hpp"
 #include "server/log/log_output.hpp"
 #include "server/settings/acl_source.hpp"
@@ -24,6 +25,7 @@ class NodeDiagnostics final : public admin::Diagnostics {
 
   Findings exposure_findings() const override { return check_exposure(conf_.current()); }
   Findings checklist_findings() const override;
+  void check_files(const std::function<void()>& done) override;
   void check_stored_passwords(const std::function<void()>& done) override;
   std::vector<std::string> users_with_default_password() const override;
   std::function<admin::BundleFiles()> file_reader() const override;
@@ -39,6 +41,7 @@ class NodeDiagnostics final : public admin::Diagnostics {
   admin::Context* context_ = nullptr;
   Findings logged_;
   StoredPasswords passwords_;
+  FileCheck files_;
 };
 
 }  // namespace meshmq::server

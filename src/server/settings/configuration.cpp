@@ -83,6 +83,27 @@ void check_single_sign_on(config::Loaded& loaded) {
         "dashboard.sso.oidc.dashboard_addr: without HTTPS, login tokens can be read on the network");
 }
 
+Findings check_link_files(config::Loaded& loaded) {
+  const std::string file = loaded.config.mesh.tls_file();
+  if (file.empty()) return {};
+  auto tls = net::DistTls::open(file, loaded.warnings);
+  if (!tls) {
+    loaded.errors.push_back(std::move(tls.error().message));
+    return {};
+  }
+  const std::string& node = loaded.config.node.name;
+  const auto missing = (*tls)->missing_name(node.substr(node.find('@') + 1));
+  if (!missing) return {};
+  const Finding finding{
+      "link_certificate", Severity::serious,
+      fmt::format("the certificate in node.ssl_dist_optfile is not valid for {}, so other nodes reject new "
+                  "links to this node",
+                  *missing),
+      "Install the certificate and the key that were issued for this host."};
+  loaded.warnings.push_back(finding.log_line());
+  return {finding};
+}
+
 void check_named_files(config::Loaded& loaded) {
   for (const config::Listener& listener : loaded.config.listeners) {
     if (auto setup = prepare_listener(listener, loaded.warnings); !setup)
@@ -92,10 +113,6 @@ void check_named_files(config::Loaded& loaded) {
   for (const config::HttpListener* listener : {&management.dashboard_tls, &management.api_tls}) {
     if (!listener->on) continue;
     if (auto tls = net::TlsListener::open(listener->tls, loaded.warnings); !tls)
-      loaded.errors.push_back(std::move(tls.error().message));
-  }
-  if (const std::string file = loaded.config.mesh.tls_file(); !file.empty()) {
-    if (auto tls = net::DistTls::open(file, loaded.warnings); !tls)
       loaded.errors.push_back(std::move(tls.error().message));
   }
   for (std::string& error : access::backend_errors(loaded.config.access))
@@ -166,10 +183,12 @@ std::string with_origin(const std::string& error, const config::Merged& merged,
   return fmt::format("{} ({} is set by {})", error, cause, origin);
 }
 
-void check_files(config::Loaded& loaded) {
+Findings check_files(config::Loaded& loaded) {
+  Findings found = check_link_files(loaded);
   check_named_files(loaded);
   check_single_sign_on(loaded);
   for (std::string& error : loaded.errors) error = with_origin(error, loaded.merged, loaded.config);
+  return found;
 }
 
 }  // namespace meshmq::server

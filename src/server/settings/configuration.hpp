@@ -1,6 +1,7 @@
 #pragma once
 // The configuration that a command line asks for, complete and checked.
 
+#include "base/finding.hpp"
 #include "config/load.hpp"
 #include "server/settings/options.hpp"
 
@@ -13,8 +14,9 @@ config::Request request_of(const Options& options, std::vector<std::string>& err
 /// Fills in the values that follow from other settings and from the machine.
 void complete(config::Config& config);
 
-/// Adds what is wrong with files that it names: certificates, rules.
-void check_files(config::Loaded& loaded);
+/// Adds what is wrong with files that it names: certificates, rules. Returns those of its warnings that
+/// are also findings of `doctor`.
+Findings check_files(config::Loaded& loaded);
 
 /// Adds the key that the error is about and where it is set, unless that is the command line or a default.
 std::string with_origin(const std::string& error, const config::Merged& merged, const config::Config& config);
