@@ -95,11 +95,13 @@ export const zhFindings: Record<string, string> = {
   "Set {key} = {value}.": "请设置 {key} = {value}。",
   "the node would not start again, because its configuration, ACL or certificate files have errors":
     "配置、ACL 或证书文件有错误，节点将无法再次启动",
-  "Run `meshmq check-config` on that host, and correct the errors that it lists.":
-    "请在该主机上运行 `meshmq check-config`，并改正其列出的错误。",
-  "the certificate in node.ssl_dist_optfile is not valid for {host}, so other nodes reject new links to this node":
-    "node.ssl_dist_optfile 中的证书对 {host} 无效，其他节点会拒绝与此节点建立新连接",
-  "Install the certificate and the key that were issued for this host.": "请安装为此主机签发的证书和私钥。",
+  "Correct the errors that the node has written to its log.": "请改正节点写入日志的错误。",
+  "the configuration, ACL and certificate files could not be read in time": "未能及时读取配置、ACL 和证书文件",
+  "Run the check again. If this lasts, check their file system.": "请重新检查。如果问题持续，请检查其文件系统。",
+  "nodes with the same TLS options cannot open new links to this node: {reason}":
+    "使用相同 TLS 选项的节点无法与此节点建立新连接：{reason}",
+  "Install the certificate and the key that the cluster's CA issued for this host.":
+    "请安装集群 CA 为此主机签发的证书和私钥。",
   "listeners are stopped, and accept no clients ({ids})": "监听器已停止，不接受客户端（{ids}）",
   "Run `meshmq_ctl listeners start <Identifier>`, or disable listeners that you do not need.":
     "请运行 `meshmq_ctl listeners start <Identifier>`，或停用不需要的监听器。",

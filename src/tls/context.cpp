@@ -1,7 +1,6 @@
 #include "tls/context.hpp"
 
 #include <fmt/format.h>
-#include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <cstring>
@@ -360,15 +359,6 @@ SslPtr Context::make_ssl(const std::string& host) const {
   if (SSL_set1_host(ssl.get(), host.c_str()) != 1) return nullptr;
   if (SSL_set_tlsext_host_name(ssl.get(), host.c_str()) != 1) return nullptr;
   return ssl;
-}
-
-bool Context::is_valid_for(const std::string& host) const {
-  X509* certificate = SSL_CTX_get0_certificate(main_->context.get());
-  if (certificate == nullptr) return false;
-  constexpr int not_an_address = -2;
-  const int as_address = X509_check_ip_asc(certificate, host.c_str(), 0);
-  if (as_address != not_an_address) return as_address == 1;
-  return X509_check_host(certificate, host.data(), host.size(), 0, nullptr) == 1;
 }
 
 bool Context::share_trust(SSL_CTX* other) const {

@@ -37,8 +37,6 @@ class Context {
   bool share_trust(SSL_CTX* other) const;
   /// Gives such an SSL_CTX the client certificate, if there is one.
   bool share_certificate(SSL_CTX* other) const;
-  /// Whether a client that connects to `host`, a name or an IP address, finds it in the main certificate.
-  bool is_valid_for(const std::string& host) const;
   const Options& options() const { return options_; }
   /// The expiry dates of the files as they were loaded.
   std::vector<Expiry> expiries() const;

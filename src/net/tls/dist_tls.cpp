@@ -190,26 +190,14 @@ std::vector<tls::Expiry> DistTls::expiries() const {
   return all;
 }
 
-std::string DistTls::Loaded::required_name(const std::string& host) const {
-  if (!options.check_host) return {};
-  return options.as_host.empty() ? host : options.as_host;
-}
-
-std::optional<std::string> DistTls::missing_name(const std::string& host) const {
-  const auto now = loaded();
-  std::string name = now->required_name(host);
-  if (name.empty() || !now->options.client.verify_peer || now->server->is_valid_for(name))
-    return std::nullopt;
-  return name;
-}
-
 std::unique_ptr<erldist::SecureChannel> DistTls::accept() {
   return std::make_unique<Channel>(loaded()->server, "");
 }
 
 std::unique_ptr<erldist::SecureChannel> DistTls::connect(const std::string& host) {
   const auto now = loaded();
-  return std::make_unique<Channel>(now->client, now->required_name(host));
+  const std::string& wanted = now->options.as_host.empty() ? host : now->options.as_host;
+  return std::make_unique<Channel>(now->client, now->options.check_host ? wanted : std::string());
 }
 
 }  // namespace meshmq::net

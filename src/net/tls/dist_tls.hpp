@@ -3,7 +3,6 @@
 
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,18 +36,12 @@ class DistTls final : public erldist::SecureChannels {
   bool files_changed() const { return stamps_.changed(); }
   /// The expiry of each file, under the key node.ssl_dist_optfile.
   std::vector<tls::Expiry> expiries() const;
-  /// The name that nodes with the same options require in the certificate of this node on `host`, if that
-  /// certificate lacks it.
-  std::optional<std::string> missing_name(const std::string& host) const;
 
  private:
   struct Loaded {
     DistTlsOptions options;
     std::shared_ptr<const tls::Context> server;
     std::shared_ptr<const tls::Context> client;
-
-    /// What the certificate of a node on `host` must be valid for; empty if names are not checked.
-    std::string required_name(const std::string& host) const;
   };
 
   explicit DistTls(std::string path) : path_(std::move(path)) {}

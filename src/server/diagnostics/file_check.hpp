@@ -1,7 +1,12 @@
 #pragma once
 // Checks the files that the node will read at its next start, as `meshmq check-config` does.
 
+#include <chrono>
 #include <functional>
+#include <future>
+#include <memory>
+#include <string>
+#include <thread>
 #include <vector>
 
 #include "admin/context/context.hpp"
@@ -10,16 +15,37 @@
 
 namespace meshmq::server {
 
-/// The files are read in the background. Thread rule: one owner, the control thread.
+/// A file system can hang, so a thread of its own reads the files, and neither `doctor` nor a stop waits long
+/// for it. Thread rule: one owner, the control thread.
 class FileCheck {
  public:
-  /// Callers that arrive during a check share its result, so a slow disk occupies only one thread.
-  void run(admin::Context& context, config::Request sources, std::function<void()> done);
-  /// The result of the last check.
-  const Findings& findings() const { return findings_; }
+  struct Outcome {
+    Findings findings;
+    std::vector<std::string> errors;  ///< can quote secrets
+  };
+
+  /// `node`: the name under which this node runs.
+  FileCheck(config::Request sources, std::string node);
+  FileCheck(const FileCheck&) = delete;
+  FileCheck& operator=(const FileCheck&) = delete;
+  ~FileCheck();
+
+  /// Callers that arrive during a check share its outcome.
+  void run(admin::Context& context, std::function<void()> done);
+  const Outcome& last_outcome() const { return outcome_; }
 
  private:
-  Findings findings_;
+  class Reader;
+
+  bool is_reading() const;
+  void start_reading();
+  void answer_callers();
+
+  std::shared_ptr<Reader> reader_;  ///< used by one thread at a time
+  std::thread thread_;
+  std::shared_future<Outcome> reading_;
+  std::chrono::steady_clock::time_point deadline_;
+  Outcome outcome_;
   std::vector<std::function<void()>> waiting_;
 };
 

@@ -100,12 +100,27 @@ Findings NodeDiagnostics::checklist_findings() const {
   std::ranges::move(
       check_recommendations(loaded, control.queues().catalog(), control.integration().catalog()),
       std::back_inserter(found));
-  std::ranges::copy(files_.findings(), std::back_inserter(found));
+  std::ranges::copy(files_.last_outcome().findings, std::back_inserter(found));
   return found;
 }
 
 void NodeDiagnostics::check_files(const std::function<void()>& done) {
-  files_.run(*context_, conf_.sources_of_next_start(), done);
+  files_.run(*context_, [this, done] {
+    log_new_file_errors();
+    done();
+  });
+}
+
+/// The finding does not quote them, because viewers see it.
+void NodeDiagnostics::log_new_file_errors() {
+  const std::vector<std::string>& errors = files_.last_outcome().errors;
+  if (std::exchange(logged_file_errors_, errors) == errors) return;
+  const Redact redact = redactor();
+  for (const std::string& error : errors) {
+    std::string line = redact(error);
+    if (line.ends_with('\n')) line.pop_back();
+    Logger(&log_).error("The next start would fail: {}", line);
+  }
 }
 
 void NodeDiagnostics::check_stored_passwords(const std::function<void()>& done) {

@@ -16,7 +16,7 @@ namespace meshmq::server {
 class NodeDiagnostics final : public admin::Diagnostics {
  public:
   NodeDiagnostics(const RuntimeConfig& conf, const AclSource& acl, LogOutput& log)
-      : conf_(conf), acl_(acl), log_(log) {}
+      : conf_(conf), acl_(acl), log_(log), files_(conf.sources(), conf.current().node.name) {}
 
   /// Completes construction, and logs the first findings.
   void attach(admin::Context& context);
@@ -34,6 +34,7 @@ class NodeDiagnostics final : public admin::Diagnostics {
 
  private:
   NodeFacts facts() const;
+  void log_new_file_errors();
 
   const RuntimeConfig& conf_;
   const AclSource& acl_;
@@ -42,6 +43,7 @@ class NodeDiagnostics final : public admin::Diagnostics {
   Findings logged_;
   StoredPasswords passwords_;
   FileCheck files_;
+  std::vector<std::string> logged_file_errors_;
 };
 
 }  // namespace meshmq::server

@@ -372,12 +372,6 @@ Result<config::Config> RuntimeConfig::preview(const ConfigValues& values) const 
   });
 }
 
-config::Request RuntimeConfig::sources_of_next_start() const {
-  config::Request request = request_;
-  request.saved = layers_.saved;
-  return request;
-}
-
 std::vector<ConfigChange> RuntimeConfig::reload() {
   if (on_reload) on_reload();
   config::Layers layers = config::read_layers(request_);

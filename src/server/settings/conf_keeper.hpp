@@ -57,8 +57,6 @@ class RuntimeConfig final : public admin::Configuration {
   std::function<void()> on_reload;
 
   const config::Request& sources() const { return request_; }
-  /// The same sources, with the values that have been saved since the start.
-  config::Request sources_of_next_start() const;
   /// The settings in effect.
   const config::Config& current() const { return current_; }
   const config::Merged& running() const { return running_; }

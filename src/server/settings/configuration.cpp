@@ -1,9 +1,13 @@
 #include "server/settings/configuration.hpp"
 
+#include <fmt/format.h>
+#include <linux/magic.h>
 #include <sched.h>
+#include <sys/vfs.h>
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "access/backends.hpp"
@@ -83,6 +87,22 @@ void check_single_sign_on(config::Loaded& loaded) {
         "dashboard.sso.oidc.dashboard_addr: without HTTPS, login tokens can be read on the network");
 }
 
+/// Makes a handshake in memory, as a node with the same options would. Returns why it fails, or nothing.
+std::optional<std::string> try_link_to_self(net::DistTls& tls, const std::string& host) {
+  using Status = erldist::SecureChannel::Status;
+  const auto client = tls.connect(host);
+  const auto server = tls.accept();
+  std::string to_client;
+  std::string plain;
+  do {
+    std::string to_server;
+    if (client->receive(std::exchange(to_client, {}), plain, to_server) == Status::failed)
+      return client->error();
+    if (server->receive(to_server, plain, to_client) == Status::failed) return server->error();
+  } while (!to_client.empty());
+  return std::nullopt;
+}
+
 Findings check_link_files(config::Loaded& loaded) {
   const std::string file = loaded.config.mesh.tls_file();
   if (file.empty()) return {};
@@ -92,16 +112,18 @@ Findings check_link_files(config::Loaded& loaded) {
     return {};
   }
   const std::string& node = loaded.config.node.name;
-  const auto missing = (*tls)->missing_name(node.substr(node.find('@') + 1));
-  if (!missing) return {};
-  const Finding finding{
-      "link_certificate", Severity::serious,
-      fmt::format("the certificate in node.ssl_dist_optfile is not valid for {}, so other nodes reject new "
-                  "links to this node",
-                  *missing),
-      "Install the certificate and the key that were issued for this host."};
+  const auto failure = try_link_to_self(**tls, node.substr(node.find('@') + 1));
+  if (!failure) return {};
+  const Finding finding{"link_certificate", Severity::serious,
+                        "nodes with the same TLS options cannot open new links to this node: " + *failure,
+                        "Install the certificate and the key that the cluster's CA issued for this host."};
   loaded.warnings.push_back(finding.log_line());
   return {finding};
+}
+
+bool is_anonymous_pipe(const std::string& path) {
+  struct statfs file_system {};
+  return ::statfs(path.c_str(), &file_system) == 0 && file_system.f_type == PIPEFS_MAGIC;
 }
 
 void check_named_files(config::Loaded& loaded) {
@@ -137,6 +159,10 @@ void check_named_files(config::Loaded& loaded) {
 config::Request request_of(const Options& options, std::vector<std::string>& errors) {
   config::Request request{
       .file = options.config_file, .environment = config::environment(), .arguments = options.settings};
+  // The file is read more than once. A pipe would be empty by then, and the defaults allow anonymous access.
+  if (request.file && is_anonymous_pipe(*request.file))
+    errors.push_back(
+        fmt::format("--config {}: it is a pipe; save the configuration in a file", *request.file));
   if (auto saved = config::read_saved(request)) {
     request.saved = std::move(*saved);
   } else {

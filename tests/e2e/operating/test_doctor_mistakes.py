@@ -1,5 +1,6 @@
 """Mistakes of an operator: `doctor` reports each until it is corrected, and `meshmq init` is not misled."""
 
+import os
 import shutil
 import signal
 import subprocess
@@ -49,7 +50,7 @@ class Mistakes(SceneTest):
         second.process.send_signal(signal.SIGHUP)
         cleared(third, "link_certificate", "cluster_links")
 
-    def test_a_certificate_whose_name_no_node_checks(self):
+    def test_check_config_judges_a_certificate_as_peers_would(self):
         authority = Authority(self.scene.directory / "pki")
         files = authority.issue("shared", "DNS:cluster.test")
         path = self.scene.directory / "ssl_dist.conf"
@@ -58,7 +59,11 @@ class Mistakes(SceneTest):
         for name, warns in ((None, True), ("disable", False), ('"cluster.test"', False), ('"other.test"', True)):
             optfile(path, *files, authority.cert, f",{{server_name_indication,{name}}}" if name else "")
             done = subprocess.run(check, capture_output=True, text=True, cwd=self.scene.directory, check=True)
-            self.assertEqual("other nodes reject" in done.stderr, warns, name)
+            self.assertEqual("cannot open new links" in done.stderr, warns, name)
+        foreign = Authority(self.scene.directory / "foreign", "Another CA").issue("node", "IP:127.0.0.1")
+        optfile(path, *foreign, authority.cert)
+        done = subprocess.run(check, capture_output=True, text=True, cwd=self.scene.directory, check=True)
+        self.assertIn("unknown CA", done.stderr)
 
     def test_files_with_which_the_node_would_not_start(self):
         authority = Authority(self.scene.directory / "pki")
@@ -85,6 +90,38 @@ class Mistakes(SceneTest):
             self.assertEqual(self.severity(node, "invalid_files"), "serious")
             path.write_text(correct)
             cleared(node, "invalid_files")
+        self.assertEqual(node.log().count(f"The next start would fail: {conf}:5: unknown key"), 1)
+        self.assertNotIn(secret, node.log())
+
+    def test_a_new_name_and_damaged_saved_settings(self):
+        machine = Machine(self.scene).with_programs()
+        machine.run("meshmq init --hosts 127.0.0.1 --out out; meshmq start --config out/127.0.0.1/meshmq.conf")
+        doctor = "meshmq_ctl --data-dir out/127.0.0.1/data doctor || true"
+        machine.run("echo 'retainer.max_retained_messages = banana' > out/127.0.0.1/data/conf-set.conf")
+        self.assertIn("invalid_files", machine.run(doctor))
+        machine.run("rm out/127.0.0.1/data/conf-set.conf")
+        self.assertNotIn("invalid_files", machine.run(doctor))
+        machine.run("echo 'node.name = other@127.0.0.1' >> out/127.0.0.1/meshmq.conf")
+        self.assertIn("invalid_files", machine.run(doctor))
+
+    def test_a_read_that_hangs_blocks_neither_doctor_nor_a_stop(self):
+        acl = self.scene.directory / "acl.conf"
+        acl.write_text("{deny, all}.\n")
+        node = self.scene.node(settings={"acl_file": acl}).start()
+        acl.unlink()
+        os.mkfifo(acl)
+        for _ in range(2):
+            self.assertIn("could not be read in time", findings_of(node)["not_checked"]["message"])
+        node.stop()
+
+    def test_a_piped_configuration_is_refused_and_a_piped_acl_is_no_mistake(self):
+        machine = Machine(self.scene).with_programs()
+        start = "meshmq start --data-dir piped"
+        self.assertIn("it is a pipe", machine.run(f"{start} --config <(echo 'allow_anonymous = false') 2>&1 || true"))
+        machine.run(f"{start} --config /dev/null --set acl_file=<(echo '{{deny, all}}.')")
+        findings = machine.run("meshmq_ctl --data-dir piped doctor || true")
+        self.assertIn("Checked 1 node", findings)
+        self.assertNotIn("invalid_files", findings)
 
     def test_stopped_listeners(self):
         node = self.scene.node(settings={"listener.ws.external": "127.0.0.1:0"}).start()
