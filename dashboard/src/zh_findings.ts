@@ -96,8 +96,10 @@ export const zhFindings: Record<string, string> = {
   "the node would not start again, because its configuration, ACL or certificate files have errors":
     "配置、ACL 或证书文件有错误，节点将无法再次启动",
   "Correct the errors that the node has written to its log.": "请改正节点写入日志的错误。",
-  "the configuration, ACL and certificate files could not be read in time": "未能及时读取配置、ACL 和证书文件",
-  "Run the check again. If this lasts, check their file system.": "请重新检查。如果问题持续，请检查其文件系统。",
+  "the configuration, ACL and certificate files could not be read in time":
+    "未能及时读取配置、ACL 和证书文件",
+  "Run the check again. If this lasts, check their file system.":
+    "请重新检查。如果问题持续，请检查其文件系统。",
   "nodes with the same TLS options cannot open new links to this node: {reason}":
     "使用相同 TLS 选项的节点无法与此节点建立新连接：{reason}",
   "Install the certificate and the key that the cluster's CA issued for this host.":

@@ -15,6 +15,7 @@
 #include "node/integration/integration.hpp"
 #include "node/queues/queue_control.hpp"
 #include "rest/server/redaction.hpp"
+#include "rule/sql/value.hpp"
 #include "server/diagnostics/crash_report.hpp"
 #include "server/diagnostics/log_redaction.hpp"
 #include "server/diagnostics/recommendations.hpp"
