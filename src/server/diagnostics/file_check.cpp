@@ -4,6 +4,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdio>
+#include <cstdlib>
 #include <utility>
 
 #include "os/thread.hpp"
@@ -32,6 +34,17 @@ bool names_inherited_descriptor(const config::Merged& merged) {
     const std::string& value = entry.second.value;
     return value == "/dev/stdin" || value.starts_with("/dev/fd/") || value.starts_with("/proc/self/fd/");
   });
+}
+
+/// The thread can resume at any time, so the process must end without destroying the statics that it uses.
+/// The handler that is registered last runs first.
+void abandon_at_exit(std::thread& thread) {
+  thread.detach();
+  const auto end_at_once = [](int status, void* /*argument*/) {
+    std::fflush(nullptr);
+    std::_Exit(status);
+  };
+  ::on_exit(end_at_once, nullptr);
 }
 
 }  // namespace
@@ -93,7 +106,7 @@ FileCheck::FileCheck(config::Request sources, std::string node)
 FileCheck::~FileCheck() {
   if (!thread_.joinable()) return;
   reading_.wait_for(file_check_timeout);
-  is_reading() ? thread_.detach() : thread_.join();
+  is_reading() ? abandon_at_exit(thread_) : thread_.join();
 }
 
 bool FileCheck::is_reading() const {
