@@ -17,6 +17,7 @@ meshmq_tidy_test(findings ${CMAKE_SOURCE_DIR}/tools/checks/check_findings.py)
 meshmq_tidy_test(release_list ${CMAKE_SOURCE_DIR}/tools/freeze_release.py --check)
 meshmq_tidy_test(fleet_self_test ${CMAKE_SOURCE_DIR}/bench/fleet_test.py)
 meshmq_tidy_test(report_self_test ${CMAKE_SOURCE_DIR}/bench/report_test.py)
+meshmq_tidy_test(results ${CMAKE_SOURCE_DIR}/bench/results_test.py)
 meshmq_tidy_test(purity ${CMAKE_SOURCE_DIR}/tools/check_purity.py ${pure_archives})
 
 add_executable(config_keys config_keys.cpp)
