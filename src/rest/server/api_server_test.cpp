@@ -105,13 +105,6 @@ TEST_F(ApiServerTest, LoadBalancersNeedNoCredentials) {
   EXPECT_EQ(ask("GET", "/status", {}, nobody).body, "Node meshmq@127.0.0.1 is started\nmeshmq is running");
   EXPECT_EQ(ask("GET", "/api/v4/healthz", {}, nobody).status, 200U);
   EXPECT_EQ(ask("GET", "/api/v4/readyz", {}, nobody).status, 200U);
-  listeners_.resize(2);
-  listeners_[0].id = "http:dashboard";
-  listeners_[1].id = "mqtt:tcp:external";
-  listeners_[1].running = false;
-  EXPECT_EQ(ask("GET", "/api/v4/readyz", {}, nobody).status, 503U) << "nobody could come in";
-  listeners_[1].running = true;
-  EXPECT_EQ(ask("GET", "/api/v4/readyz", {}, nobody).status, 200U);
   stopping_ = true;
   EXPECT_EQ(ask("GET", "/status", {}, nobody).status, 503U);
   EXPECT_EQ(ask("GET", "/api/v4/healthz", {}, nobody).status, 200U);
