@@ -15,7 +15,8 @@ class ResultsTest(unittest.TestCase):
         for section in sections:
             with self.subTest(section.partition("\n")[0]):
                 origin = ORIGIN.search(" ".join(section.split()))
-                self.assertIsNotNone(origin, "the section does not name its revision and machine")
+                if origin is None:
+                    self.fail("the section does not name its revision and machine")
                 self.assertRegex(origin["revision"], "^[0-9a-f]+$", "commit your changes, and measure again")
                 # A table that combines several runs has no single load average.
                 if origin["load"]:
