@@ -48,7 +48,7 @@ def new_files(suffix: str) -> list[pathlib.Path]:
 def check_python(build: pathlib.Path) -> bool:
     """New files are linted; those that are no tests have their types checked."""
     new = new_files(".py")
-    typed = [path for path in new if not {"test", "tests"} & set(path.parts)]
+    typed = [path for path in new if not {"test", "tests"} & set(path.parts) and not path.stem.endswith("_test")]
     mypy = ["mypy", "--disallow-untyped-defs", "--follow-imports=silent", f"--cache-dir={build / 'mypy'}"]
     checks = ((["pyflakes3"], new), (mypy, typed))
     return all([subprocess.run([*tool, *paths], cwd=ROOT).returncode == 0 for tool, paths in checks if paths])
