@@ -55,7 +55,7 @@ jobs:
       - name: Prepare the container
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git make procps systemd-container zstd
+          apt-get install -y -qq --no-install-recommends ca-certificates git make procps zstd
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           # The sanitizers of g++ 12 cannot start with more address randomization than this.
           sysctl -w vm.mmap_rnd_bits=28
