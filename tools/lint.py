@@ -100,20 +100,25 @@ def flags_of(piece: Piece, commands: dict[str, str]) -> list[str]:
     return [word for word in words if word.startswith(("-D", "-I", "-isystem", "-std"))]
 
 
-def batches(parts: list[Piece], commands: dict[str, str]) -> list[list[Piece]]:
-    """Pieces that read the same libraries, the largest batch first. Most time goes into the libraries' headers.
+def scopes_of(piece: Piece) -> set[str]:
+    """Two pieces with a scope in common may define the same name, so they cannot be compiled as one."""
+    module = "/".join(piece[0].parent.parts[:2])
+    replaces_allocator = any("void* operator new(" in (ROOT / path).read_text() for path in piece)
+    return {module, "operator new"} if replaces_allocator else {module}
 
-    Rooms have their own namespaces; two pieces of one room may have the same private names, and stay apart.
-    """
+
+def batches(parts: list[Piece], commands: dict[str, str]) -> list[list[Piece]]:
+    """Pieces that read the same libraries, the largest batch first. Most time goes into the libraries' headers."""
     found = collections.defaultdict(list)
-    earlier: collections.Counter[object] = collections.Counter()
+    taken: dict[object, set[str]] = collections.defaultdict(set)
     for piece in parts:
         text = "".join((ROOT / path).read_text() for path in with_includes(piece))
         foreign = [flag for flag in flags_of(piece, commands) if flag.startswith("-isystem")]
         libraries = ("<boost/asio" in text, piece[0].stem.endswith("_test"), *foreign)
-        room = (piece[0].parent.parts[:2], libraries)
-        found[libraries, earlier[room]].append(piece)
-        earlier[room] += 1
+        scopes = scopes_of(piece)
+        number = next(n for n in itertools.count() if scopes.isdisjoint(taken[libraries, n]))
+        found[libraries, number].append(piece)
+        taken[libraries, number] |= scopes
     return sorted(found.values(), key=lambda batch: -sum(map(len, batch)))
 
 
