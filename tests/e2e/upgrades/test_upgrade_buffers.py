@@ -1,12 +1,14 @@
 """Messages for a stopped node, beside the programs in MESHMQ_EARLIER_BIN. Run by `make upgrade-test`."""
 
+import unittest
+
 from harness import BIN, main, wait_running
 from durability.test_durable import sleeper
 from durability.test_failover import wait_for_replica
-from upgrades.test_upgrade import EARLIER, MixedCluster
+from upgrades.test_upgrade import BEFORE_0_3, EARLIER, MixedCluster
 
 PAYLOADS = [str(number) for number in range(100)]
-SESSIONS_STAY = {"cluster.handover_wait": "0s", "cluster.session_copies": 0}
+SESSIONS_STAY = {"cluster.session_copies": 0} | ({} if BEFORE_0_3 else {"cluster.handover_wait": "0s"})
 
 
 class BufferedMessages(MixedCluster):
@@ -14,7 +16,11 @@ class BufferedMessages(MixedCluster):
         (away,) = self.cluster_of([EARLIER], SESSIONS_STAY | (settings or {}))
         away.ctl("cluster", "join", member.name)
         sleeper(away)
-        away.stop()
+        if BEFORE_0_3:
+            # These releases cannot stop without handing over their sessions.
+            away.kill()
+        else:
+            away.stop()
         return away
 
     def expect_each_once(self, away, other):
@@ -42,11 +48,14 @@ class BufferedMessages(MixedCluster):
             holder.client("publisher").publish_all("q", PAYLOADS, qos=2)
             getattr(holder, end)()
             self.assertTrue(successor.client("resident", clean=False).session_present)
+            if BEFORE_0_3 and end == "stop":
+                # Handing over buffers needs 0.3, so they stay on the stopped node's disk until it returns.
+                holder.start()
             self.expect_each_once(away, successor)
 
     def upgrade_in_turn(self, mode):
         """Each node buffers messages before and after its upgrade, also for a session that moves with them."""
-        settings = {"cluster.partition_handling": mode}
+        settings = {} if BEFORE_0_3 else {"cluster.partition_handling": mode}
         nodes = self.cluster_of([EARLIER] * 4, settings)
         away = self.stopped_subscriber(nodes[0], settings)
         sleeper(nodes[0], "mover")
@@ -70,6 +79,7 @@ class BufferedMessages(MixedCluster):
     def test_a_rolling_upgrade_with_keep_serving(self):
         self.upgrade_in_turn("keep_serving")
 
+    @unittest.skipIf(BEFORE_0_3, "pause_minority needs 0.3")
     def test_a_rolling_upgrade_with_pause_minority(self):
         self.upgrade_in_turn("pause_minority")
 
