@@ -37,6 +37,8 @@ void ConnectionTable::feed(Connection& c, std::string_view bytes) {
     const StageStatus status = feed_once(c, bytes);
     // Moved to another worker: stage and rest went with it.
     if (c.state == State::dead) return;
+    // The input has caused a write, which has failed and removed the stage.
+    if (c.transport->stage == nullptr) break;
     // The peer's close is handled after all data that preceded it.
     more = !bytes.empty() || up_.size() >= StageIo::up_bytes_max;
     if (status == StageStatus::failed) {
