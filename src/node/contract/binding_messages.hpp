@@ -27,6 +27,7 @@ struct BindingChecked {
   std::string node;
   std::uint64_t request = 0;
   Binding binding = Binding::unsettled;  ///< also if the worker has no such session
+  std::string username{};                ///< of the session
 };
 struct ClaimRefused {
   std::uint64_t token = 0;

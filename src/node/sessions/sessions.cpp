@@ -15,7 +15,8 @@ Sessions::Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& 
       flush_barriers_(flush_barriers),
       moves_(*this, config.client_key_seed, log, config.broker.paging.link_bytes),
       shutdown_snapshots_(*this, moves_, store),
-      connacks_(cluster) {
+      connacks_(cluster),
+      bindings_(*this, moves_, log) {
   moves_.directory().on_change = [this](std::string_view client_id) {
     shutdown_snapshots_.changed(client_id);
   };

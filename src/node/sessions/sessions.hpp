@@ -65,6 +65,10 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   void frame(const std::string& node, std::string_view bytes, Now now) override;
   void peer(const PeerEvent& event, Now now) override;
   void tick(Now now) override {
+    const cluster::Membership& membership = cluster_.membership();
+    const bool has_joined =
+        std::exchange(cluster_id_, membership.id()) != membership.id() && !membership.alone();
+    if (has_joined && config_.broker.bind_sessions) bindings_.joined(now);
     bindings_.tick(now);
     moves_.tick(now);
     links_.tick(now);
@@ -141,7 +145,8 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   SessionMoves moves_;
   ShutdownSnapshots shutdown_snapshots_;
   PeerGate<Client> connacks_;
-  BindingChecks bindings_{*this, moves_};
+  BindingChecks bindings_;
+  cluster::ClusterId cluster_id_ = cluster_.membership().id();
   MovePreparation preparation_{*this};
   DedupLinks links_{config_, cluster_};
   MoveGate gate_{cluster_, flush_barriers_};

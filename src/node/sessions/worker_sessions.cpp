@@ -100,6 +100,7 @@ void WorkerSessions::handle(const CheckBinding& m, Now now) {
   BindingChecked result{m.client_id, m.node, m.request};
   if (const broker::Session* session = worker_.broker.transfer().session_or_forwarder(m.client_id)) {
     result.binding = session->username.view() == m.username ? Binding::same_user : Binding::other_user;
+    result.username = session->username.str();
     if (session->moving != broker::Moving::leaving && session->has_expired(now.mono))
       result.binding = Binding::no_session;
   }

@@ -44,6 +44,20 @@ class Binding(SceneTest):
         node.ctl("clients", "kick", "ingest")
         self.assertEqual(attempt(node, "device"), OK)
 
+    def test_a_joining_node_brings_sessions_of_the_same_ids(self):
+        first, second = self.scene.cluster(2, settings=BOUND)
+        leave_backlog(first)
+        first.client("own", **OWNER).subscribe("u", qos=1)
+        for clean in True, False:
+            second.ctl("cluster", "leave")
+            intruder = second.client("ingest", 5, username="device", clean=clean)
+            same_user = second.client("own", **OWNER)
+            second.ctl("cluster", "join", first.name)
+            intruder.wait_closed()
+            eventually(lambda: "own -> u" in second.subscriptions(), "the merge")
+            same_user.disconnect()
+        self.resume(second)
+
     def test_the_owner_moves_and_stays_connected(self):
         nodes = self.scene.cluster(3, settings=BOUND)
         leave_backlog(nodes[0])

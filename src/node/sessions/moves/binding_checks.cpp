@@ -4,11 +4,68 @@
 
 namespace meshmq::node {
 
-void BindingChecks::handle(BoundClaim& m, Now now) {
-  // Unique across restarts, so that a reply to the previous process matches no check.
+namespace {
+
+/// The directory rows of the cluster arrive well within this time after a join.
+constexpr Duration directory_sync_wait = std::chrono::minutes(1);
+
+}  // namespace
+
+BindingChecks::BindingChecks(SessionMovesPorts& ports, SessionMoves& moves, Logger log)
+    : ports_(ports), moves_(moves), log_(log) {
+  moves.merges().may_claim = std::bind_front(&BindingChecks::may_merge, this);
+}
+
+BindingChecks::Checks::iterator BindingChecks::add(BoundClaim request, Now now) {
+  // The number is unique across restarts, so that a reply to the previous process matches no check.
   last_number_ = std::max(last_number_ + 1, ports_.next_stamp(now).time);
-  numbers_[{m.claim.worker, m.claim.token}] = last_number_;
-  advance(checks_.emplace(last_number_, Check{std::move(m), now.mono + timeout}).first, now);
+  return checks_.emplace(last_number_, Check{std::move(request), now.mono + timeout}).first;
+}
+
+void BindingChecks::handle(BoundClaim& m, Now now) {
+  const std::pair client(m.claim.worker, m.claim.token);
+  const auto it = add(std::move(m), now);
+  numbers_[client] = it->first;
+  advance(it, now);
+}
+
+void BindingChecks::joined(Now now) {
+  moves_.directory().own_sessions().for_each(
+      [this](const OwnSession& own) { brought_.try_emplace(own.client_id); });
+  forget_at_ = now.mono + directory_sync_wait;
+}
+
+bool BindingChecks::may_merge(const std::string& client_id, Now now) {
+  const auto brought = brought_.find(client_id);
+  if (brought == brought_.end()) return true;
+  if (std::exchange(brought->second, true)) return false;
+  const auto it = add({{WorkerIndex(0), 0, client_id, false}, {}}, now);
+  it->second.is_for_merge = it->second.awaits_reply = true;
+  ports_.to_home(client_id, CheckBinding{client_id, {}, {}, it->first});
+  return false;
+}
+
+void BindingChecks::end_merge_check(Checks::iterator it, std::optional<broker::ClaimFailure> failure) {
+  const BoundClaim request = std::move(checks_.extract(it).mapped().request);
+  const std::string& client_id = request.claim.client_id;
+  brought_[client_id] = false;
+  if (failure == broker::ClaimFailure::unknown_user) return;  // Merges asks again
+  brought_.erase(client_id);
+  if (!failure || moves_.is_leaving(client_id)) return;
+  log_.warning(
+      "Ended the session that client '{}' with user name '{}' began before this node joined: the "
+      "cluster has one of another user (auth.bind_sessions)",
+      client_id, request.username);
+  moves_.directory().unregister_session(client_id);
+  ports_.to_home(client_id, SessionExport{client_id, true});
+}
+
+void BindingChecks::forget_uncontested() {
+  if (!ports_.everybody_runs() || ports_.rows_are_missing()) return;
+  const SessionDirectory& directory = moves_.directory();
+  std::erase_if(brought_, [&](const auto& one) {
+    return !directory.table().is_contested(directory.key_of(one.first));
+  });
 }
 
 void BindingChecks::advance(Checks::iterator it, Now now) {
@@ -25,6 +82,7 @@ bool BindingChecks::ask_next_holder(std::uint64_t number, Check& check) {
   for (const ClientTable::Holder& holder : moves_.directory().holders(client_id)) {
     const std::string node(ports_.node_of(holder.slot));
     if (!node.empty() && (!ports_.running(node) || !ports_.supports_binding(node))) continue;
+    if (node.empty() && check.is_for_merge) continue;
     check.asked = {node, holder.row.stamp};
     if (check.without_session.contains(check.asked)) continue;
     if (node.empty()) {
@@ -75,6 +133,13 @@ void BindingChecks::handle(const BindingChecked& m, Now now) {
   // Only the directory can tell a session that has ended from one that has not reached its worker yet.
   const bool has_ended = m.binding == Binding::unsettled && !moves_.has_session(m.client_id);
   const Binding binding = has_ended ? Binding::no_session : m.binding;
+  if (const auto it = checks_.find(m.request);
+      m.node.empty() && it != checks_.end() && it->second.is_for_merge) {
+    if (binding == Binding::unsettled) return refuse(it, broker::ClaimFailure::unknown_user);
+    it->second.request.username = m.username;
+    it->second.awaits_reply = false;
+    return advance(it, now);
+  }
   if (m.node.empty()) return replied(m.node, m.request, binding, now);
   std::string reply;
   ByteWriter w(reply);
@@ -101,6 +166,9 @@ void BindingChecks::peer_down(const std::string& node) {
 
 void BindingChecks::tick(Now now) {
   for (auto it = checks_.begin(); it != checks_.end();) advance(it++, now);
+  if (brought_.empty() || now.mono < forget_at_) return;
+  forget_at_ = now.mono + directory_sync_wait;
+  forget_uncontested();
 }
 
 void BindingChecks::cancel(const SessionUnclaimed& m) {
@@ -108,11 +176,13 @@ void BindingChecks::cancel(const SessionUnclaimed& m) {
 }
 
 void BindingChecks::pass(Checks::iterator it, Now now) {
+  if (it->second.is_for_merge) return end_merge_check(it, std::nullopt);
   SessionClaim claim = take(it);
   moves_.handle(claim, now);
 }
 
 void BindingChecks::refuse(Checks::iterator it, broker::ClaimFailure why) {
+  if (it->second.is_for_merge) return end_merge_check(it, why);
   const SessionClaim claim = take(it);
   ports_.to_home(claim.client_id, ClaimRefused{claim.token, why});
 }

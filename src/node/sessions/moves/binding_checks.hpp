@@ -14,13 +14,18 @@ namespace meshmq::node {
 
 /// A claim disconnects the session's client, and with a clean start it voids the session on every node. So
 /// the nodes that have a directory row are asked first, newest row first, and the first one that has the
-/// session decides. If a node is down, the check waits for its failover. Pure. Thread rule: one owner.
+/// session decides. If a node is down, the check waits for its failover.
+///
+/// A node outside the cluster cannot ask. After it has joined, each of its sessions is therefore checked
+/// before it replaces an older one, and ends if that belongs to another user. Pure. Thread rule: one owner.
 class BindingChecks {
  public:
   static constexpr Duration timeout = MoveTimeouts::answer_wait + MoveTimeouts::replica_wait;
 
-  BindingChecks(SessionMovesPorts& ports, SessionMoves& moves) : ports_(ports), moves_(moves) {}
+  BindingChecks(SessionMovesPorts& ports, SessionMoves& moves, Logger log = {});
 
+  /// This node has joined a cluster.
+  void joined(Now now);
   void handle(BoundClaim& m, Now now);
   void handle(const BindingChecked& m, Now now);
   void cancel(const SessionUnclaimed& m);
@@ -38,10 +43,15 @@ class BindingChecks {
     bool awaits_reply = false;
     Holder asked{};
     std::set<Holder> without_session{};
+    bool is_for_merge = false;  ///< no client waits, and this node's session supplies the user name
   };
   /// By request number, and so in the order of arrival.
   using Checks = std::map<std::uint64_t, Check>;
 
+  Checks::iterator add(BoundClaim request, Now now);
+  bool may_merge(const std::string& client_id, Now now);
+  void end_merge_check(Checks::iterator it, std::optional<broker::ClaimFailure> failure);
+  void forget_uncontested();
   void advance(Checks::iterator it, Now now);
   /// False: no running node is left to ask.
   bool ask_next_holder(std::uint64_t number, Check& check);
@@ -53,7 +63,11 @@ class BindingChecks {
 
   SessionMovesPorts& ports_;
   SessionMoves& moves_;
+  const Logger log_;
   Checks checks_;
+  /// The client IDs that this node has brought to the cluster, and whether their check is running.
+  std::map<std::string, bool> brought_;
+  TimePoint forget_at_{};
   std::map<std::pair<WorkerIndex, Token>, std::uint64_t> numbers_;
   std::uint64_t last_number_ = 0;
 };

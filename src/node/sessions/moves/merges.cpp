@@ -41,6 +41,7 @@ bool Merges::claim_duplicates(const std::string& client_id, Now now) {
       unreachable_[node].insert(client_id);
     }
   }
+  if (!older.empty() && may_claim && !may_claim(client_id, now)) return false;
   if (const std::size_t asked = context_.incoming.claim_older(client_id, older, now); asked > 0) {
     claimed_.push_back(client_id);
     context_.log.info("Client '{}' has an older session on {} nodes: merging it", client_id, asked);

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -23,6 +24,9 @@ class Merges {
   static constexpr std::size_t claims_max = 200;
 
   explicit Merges(MoveContext& context) : context_(context) {}
+
+  /// False postpones the claim of the older sessions.
+  std::function<bool(const std::string& client_id, Now)> may_claim;
 
   /// Another node may have an older session of this client id.
   void check(const std::string& client_id) { unchecked_.insert(client_id); }

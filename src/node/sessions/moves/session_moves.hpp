@@ -115,6 +115,7 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   // --- inspection
   /// For its callbacks.
   SessionDirectory& directory() { return directory_; }
+  Merges& merges() { return merges_; }
   ClientKey key_of(std::string_view client_id) const { return directory_.key_of(client_id); }
   /// Includes forwarding entries.
   bool has_session(std::string_view client_id) const { return directory_.has_session(client_id); }
