@@ -18,7 +18,7 @@ bool Delivery::deliver_accepted(Session& session, const mqtt::MessagePtr& messag
                                 const SubscriptionIds& ids, PublishFrames& frames, Now now) {
   if (grant.qos == QoS::at_most_once) return deliver_qos0(session, message, grant, ids, frames, now);
   outdate_retained(session, message->topic());
-  if (!window_open(session)) {
+  if (!window_open(session) || (session.view && follows_withheld(session, *message))) {
     enqueue(session, grant.copy_of(message, ids), now);
     return true;
   }
@@ -165,10 +165,30 @@ PublishFrames::Slot& Delivery::seen_slot(Session& session, const mqtt::Message& 
 }
 
 bool Delivery::is_filtered_out(Session& session, const mqtt::Message& message) {
-  const TopicView& view = *session.view;
-  if (!view.filter || view.filter->allows(session, message.topic().substr(view.hidden(message.topic()))))
-    return false;
+  if (!session.view->filters_out(session, message.topic())) return false;
   drop(session, message, Discard::not_authorized);
+  return true;
+}
+
+[[gnu::noinline]] bool Delivery::follows_withheld(Session& session, const mqtt::Message& message) {
+  const Suspension* suspension = session.suspension();
+  if (suspension == nullptr || !suspension->filtered_topics.contains(message.topic()) ||
+      session.view->filters_out(session, message.topic()))
+    return false;
+  sessions_.request_check(session);
+  return true;
+}
+
+bool Delivery::withholds_filtered(const Session& session) const {
+  return config_.enforces_revocation && session.view->filter && session.view->filter->is_reversible();
+}
+
+[[gnu::noinline]] bool Delivery::awaits_check(Session& session, const mqtt::Message& message, Now now) {
+  if (!withholds_filtered(session) || !session.view->filters_out(session, message.topic()))
+    return follows_withheld(session, message);
+  if (session.suspension() == nullptr) session.ensure_suspension().since = now.wall;
+  session.suspension()->filtered_topics.emplace(message.topic());
+  sessions_.request_check(session);
   return true;
 }
 
@@ -299,8 +319,14 @@ void Delivery::pump_resends(Session& session, Now now) {
   for (InflightEntry* entry : session.inflight.in_order()) {
     if (!entry->awaits_resend) continue;
     if (!can_send(session, QoS::at_least_once)) return;
+    // A QoS 2 message that was sent cannot be withheld: under a new packet id, it could arrive twice.
+    const bool is_checked =
+        session.view && (entry->state != InflightState::awaiting_pubrec || !withholds_filtered(session));
+    if (is_checked && entry->state != InflightState::awaiting_pubrec &&
+        awaits_check(session, *entry->outgoing.message, now))
+      return;
     session.inflight.mark_resent(*entry, now.mono);
-    if (session.view && is_filtered_out(session, *entry->outgoing.message)) {
+    if (is_checked && is_filtered_out(session, *entry->outgoing.message)) {
       journal_.drop(session, entry->outgoing);
     } else {
       if (send_again(session, *entry, now)) continue;
@@ -313,6 +339,7 @@ void Delivery::pump_resends(Session& session, Now now) {
 void Delivery::pump_queue(Session& session, Now now) {
   while (const Outgoing* next = session.queue->peek()) {
     if (!can_send(session, next->qos)) break;
+    if (session.view && awaits_check(session, *next->message, now)) break;
     if (next->message->created_at() >= session.connected_at) observation_.count(*next->message, 1, now);
     send_fresh(session, session.queue->pop(), now);
   }

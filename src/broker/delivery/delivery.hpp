@@ -135,6 +135,7 @@ class Delivery {
   void limit_queues(std::size_t bytes) { queue_bytes_max_ = bytes; }
   /// [node.session_store_max] QoS 0 is not queued while the store is nearly full.
   void set_store_full(bool full) { store_full_ = full; }
+  bool is_store_full() const { return store_full_; }
   Overload& overload() { return overload_; }
   const Overload& overload() const { return overload_; }
   void set_running(const RunningProcesses& running) { running_ = running; }
@@ -179,6 +180,12 @@ class Delivery {
                                         const SubscriptionIds& ids, PublishFrames& frames);
   /// Whether the view's filter rejects the message, which then counts as dropped.
   bool is_filtered_out(Session& session, const mqtt::Message& message);
+  /// Whether queued messages that the view's filter rejects are withheld instead of dropped.
+  bool withholds_filtered(const Session& session) const;
+  /// The message is allowed again, and must not overtake the withheld ones. Requests their release.
+  bool follows_withheld(Session& session, const mqtt::Message& message);
+  /// A queued message must wait until SessionChecks has withheld it, or has released earlier ones.
+  bool awaits_check(Session& session, const mqtt::Message& message, Now now);
   /// The topic as this client sees it: without its mountpoint, and by an alias where that helps.
   static TopicForm seen(TopicView& view, const mqtt::Message& message);
   /// Undoes seen() for a message that was not sent.

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,12 +30,17 @@ struct Suspension {
 
   SuspendedFilters filters{};
   WallMillis since = 0;  ///< when the newest of them was suspended
-  /// They return to the inflight window: after a move, their rows may follow those of the queue.
+  /// These return to the inflight window: after a move, their rows may follow those of the queue.
   std::vector<Sent> sent{};
   std::vector<Outgoing> resident{};
   PagedIndex paged{};
+  /// The topics of the messages that are withheld because the session's DeliveryFilter denies them. Such a
+  /// session may have no suspended subscription.
+  std::set<std::string, std::less<>> filtered_topics{};
 
   bool has_withheld() const { return !sent.empty() || !resident.empty() || !paged.empty(); }
+  /// The next check drops the messages that are still denied.
+  void expire() { since = INT64_MIN / 2; }
   bool withholds_at(WallMillis now) const { return Duration(now - since) < withhold_max; }
 };
 

@@ -25,6 +25,8 @@ class DeliveryFilter {
   virtual bool allows(const Session& session, std::string_view topic) = 0;
   /// Whether it applies the whole ACL, so that SUBSCRIBE needs no check.
   virtual bool applies_acl() const { return true; }
+  /// Whether correcting a rule undoes a denial, so that queued messages are worth withholding.
+  virtual bool is_reversible() const { return true; }
 };
 
 /// zone.*.mountpoint is prefixed to the client's topics and filters, and hidden from it. Belongs to a
@@ -36,6 +38,9 @@ struct TopicView {
   topic::Attributes attributes{};            ///< of the client, for rule events that outlast its connection
   std::unique_ptr<Suspension> suspension{};  ///< passes from one connection to the next
 
+  bool filters_out(const Session& session, std::string_view topic) const {
+    return filter && !filter->allows(session, topic.substr(hidden(topic)));
+  }
   /// Bytes of the topic that the client does not see.
   std::uint16_t hidden(std::string_view topic) const {
     return static_cast<std::uint16_t>(topic.starts_with(mountpoint) ? mountpoint.size() : 0);

@@ -23,6 +23,7 @@ class DeadLetterFilter final : public DeliveryFilter {
     return world_.access.nameless_acl(*world_.channels.find(session.conn))->may_subscribe(name);
   }
   bool applies_acl() const override { return next_ != nullptr; }
+  bool is_reversible() const override { return false; }
 
  private:
   World& world_;

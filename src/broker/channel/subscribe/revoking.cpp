@@ -20,6 +20,11 @@ IsDenied denied_messages(Judge& judge, const Session& session, Now now) {
   return [&judge, &session, now](const Outgoing& outgoing) {
     // The ACL allows a message before its subscription resumes, but it must not overtake the withheld ones.
     if (withholds(session, now) && judge.is_suspended(outgoing)) return true;
+    const std::string_view topic = outgoing.message->topic();
+    if (session.suspension() != nullptr && session.view->filters_out(session, topic)) {
+      session.suspension()->filtered_topics.emplace(topic);
+      return true;
+    }
     const Judgment judgment = judge.message(outgoing);
     return session.suspension() == nullptr ? !permits(judgment) : judgment != Judgment::allowed;
   };
@@ -53,9 +58,12 @@ void offer_to_groups(World& world, const Session& session) {
 /// The messages that an earlier connection has not acknowledged.
 void authorize_inflight(World& world, Session& session, const IsDenied& denied, Now now) {
   for (InflightEntry* entry : session.inflight.in_order()) {
-    if (!entry->awaits_resend || !entry->outgoing.message || !denied(entry->outgoing)) continue;
+    if (!entry->awaits_resend || !entry->outgoing.message) continue;
+    const bool is_filtered =
+        session.view && session.view->filters_out(session, entry->outgoing.message->topic());
+    if (!denied(entry->outgoing) && !is_filtered) continue;
     if (entry->state == InflightState::awaiting_pubrec) {
-      // It was sent while it was allowed. Under a new packet id, it could arrive twice.
+      // The message was sent while it was allowed. Under a new packet id, it could arrive twice.
       if (session.suspension() != nullptr && !session.lost_subscription) continue;
       // [MQTT-4.8.2-5] A QoS 2 message that was sent goes to no other member.
       world.delivery.drop_unauthorized(session, entry->outgoing);
@@ -92,6 +100,13 @@ void authorize_arrival(World& world, Session& session, const IsDenied& denied, N
     denied(outgoing) ? revoke_message(world, session, outgoing, now)
                      : arrival.buffered.push_back(std::move(outgoing));
   }
+}
+
+/// No message may be withheld.
+void end_unused_suspension(Session& session) {
+  const Suspension* suspension = session.suspension();
+  if (suspension != nullptr && suspension->filters.empty() && suspension->filtered_topics.empty())
+    session.view->suspension.reset();
 }
 
 void end_subscription(World& world, Session& session, const std::string& filter) {
@@ -156,9 +171,10 @@ void authorize_queue(World& world, Session& session, Now now) {
 
 void authorize_messages(World& world, Session& session, Now now) {
   if (session.online) world.journal.release_withheld(session);
-  if (session.view && session.suspended_count() == 0) session.view->suspension.reset();
+  end_unused_suspension(session);
   offer_to_groups(world, session);
   if (!session.online || session.unjudged) return;
+  if (session.suspension() != nullptr) session.suspension()->filtered_topics.clear();
   if (session.lost_subscription || session.suspension() != nullptr) {
     Judge judge(world, session);
     const IsDenied denied = denied_messages(judge, session, now);
@@ -168,6 +184,11 @@ void authorize_messages(World& world, Session& session, Now now) {
     if (session.arrival && session.suspension() == nullptr) authorize_arrival(world, session, denied, now);
   }
   authorize_queue(world, session, now);
+  if (session.suspension() == nullptr || session.suspension()->has_withheld()) return;
+  // Without the Suspension, the pages that follow would be withheld for another day.
+  if (session.has_paged()) return;
+  session.suspension()->filtered_topics.clear();
+  end_unused_suspension(session);
 }
 
 }  // namespace meshmq::broker

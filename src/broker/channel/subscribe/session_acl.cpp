@@ -12,19 +12,40 @@ namespace meshmq::broker {
 
 namespace {
 
-/// Uses the client's current rules, and the last ones while it is offline.
+/// Uses the client's current rules. While it is offline, a backend's rules stay as they were.
 class AclDeliveryFilter final : public DeliveryFilter {
  public:
-  AclDeliveryFilter(World& world, Channel& channel) : world_(world), acl_(world.access.read_acl(channel)) {}
+  AclDeliveryFilter(World& world, Session& session) : world_(world), session_(session) { follow_rules(); }
 
   bool allows(const Session& session, std::string_view topic) override {
-    if (session.online) acl_ = world_.access.read_acl(*world_.channels.find(session.conn));
-    return acl_ && (acl_->may_subscribe(topic) || is_granted_automatically(world_.config, session, topic));
+    follow_rules();
+    // Without enforcement, a denial decides only when the client is back.
+    if (acl_ && (session.online || !offline_acl_ || !world_.config.enforces_revocation) &&
+        acl_->may_subscribe(topic))
+      return true;
+    if (offline_acl_ && offline_acl_->may_subscribe(topic)) return true;
+    return (acl_ || offline_acl_) && is_granted_automatically(world_.config, session, topic);
   }
 
  private:
+  void follow_rules() {
+    if (session_.online) {
+      acl_ = world_.access.read_acl(*world_.channels.find(session_.conn));
+    } else if (generation_ != world_.access.generation() && session_.has_local_rights &&
+               world_.local_rules_suffice) {
+      generation_ = world_.access.generation();
+      Channel stand_in;
+      stand_in.zone = session_.zone;
+      stand_in.session = &session_;
+      offline_acl_ = world_.access.read_acl(stand_in);
+    }
+  }
+
   World& world_;
-  ClientAclPtr acl_;
+  Session& session_;
+  ClientAclPtr acl_;  ///< of the connection
+  ClientAclPtr offline_acl_;
+  std::optional<std::uint32_t> generation_;  ///< of `offline_acl_`
 };
 
 /// Checks AclAction::receive for each delivery, in addition to the check of SUBSCRIBE.
@@ -39,6 +60,7 @@ class ReceiveFilter final : public DeliveryFilter {
     return acl_ && (acl_->may_receive(topic) || is_granted_automatically(world_.config, session, topic));
   }
   bool applies_acl() const override { return false; }
+  bool is_reversible() const override { return !next_ || next_->is_reversible(); }
 
  private:
   World& world_;
@@ -241,7 +263,14 @@ void start_delivery_filter(World& world, Channel& channel) {
   if (!needs_delivery_filter(channel)) return;
   Session& session = *channel.session;
   if (!session.view) session.view = std::make_unique<TopicView>();
-  session.view->filter = std::make_unique<AclDeliveryFilter>(world, channel);
+  session.view->filter = std::make_unique<AclDeliveryFilter>(world, session);
+}
+
+void restore_delivery_filter(World& world, Session& session) {
+  if (session.online || !session.zone->acl_filter_delivery || !session.zone->enable_acl) return;
+  if (!world.config.enforces_revocation || !session.has_local_rights || !world.local_rules_suffice) return;
+  if (!session.view) session.view = std::make_unique<TopicView>();
+  if (!session.view->filter) session.view->filter = std::make_unique<AclDeliveryFilter>(world, session);
 }
 
 }  // namespace meshmq::broker

@@ -43,6 +43,8 @@ bool is_below_mountpoint(std::string_view filter, std::string_view mountpoint);
 
 /// Applies acl_filter_delivery to a client that has just connected.
 void start_delivery_filter(World& world, Channel& channel);
+/// The same under enforcement for an offline session that was restored or moved, if its rights are known.
+void restore_delivery_filter(World& world, Session& session);
 /// Filters deliveries by AclAction::receive if the client has such rules, and suspends it in groups whose
 /// messages it would have to drop. Called whenever it gets its rights.
 void apply_receive_rules(World& world, Channel& channel, Now now);

@@ -24,9 +24,15 @@ bool has_expiring_rights(const Channel& channel) {
          (asks_per_topic(channel) || cached_auth->rights.fresh_until != TimePoint::max());
 }
 
-bool has_overdue_messages(const Session& session, Now now) {
+/// Withheld messages are overdue, the delivery filter allows some again, or the Suspension holds nothing.
+bool ends_withholding(const Session& session, Now now) {
   const Suspension* suspension = session.suspension();
-  return suspension != nullptr && !suspension->withholds_at(now.wall) && suspension->has_withheld();
+  if (suspension == nullptr || !session.online) return false;
+  if (!suspension->has_withheld()) return suspension->filters.empty() && !session.has_paged();
+  if (!suspension->withholds_at(now.wall)) return true;
+  return std::ranges::any_of(suspension->filtered_topics, [&](const std::string& topic) {
+    return !session.view->filters_out(session, topic);
+  });
 }
 
 }  // namespace
@@ -62,10 +68,12 @@ bool SessionChecks::advance(Session& session, SubscriptionCheck& pass, Budget& b
   const std::size_t before = changes();
   const bool done = judge_subscriptions(session, pass, budget, now);
   if (pass.action == Action::preview) return done;
-  if (changes() != before) {
+  if (changes() != before || (done && ends_withholding(session, now))) {
     if (world_.consumers != nullptr) world_.consumers->groups_changed(session);
     authorize_messages(world_, session, now);
     if (session.online) world_.delivery.pump(session, now);
+  } else if (done) {
+    authorize_unsubscribed(session, pass.action, now);
   }
   const bool defers = pass.action == Action::remove && pass.needs_backend && !session.revocation_pending;
   const bool enforces = world_.config.enforces_revocation && !session.is_enforced;
@@ -101,12 +109,24 @@ void SessionChecks::settle(Session& session, Action action, Backends backends, N
   }
   const bool changed = pass.resumed != 0 || (pass.denied != 0 && action != Action::count);
   if (changed && world_.consumers != nullptr) world_.consumers->groups_changed(session);
-  // It may have been restored or moved here, with messages for the other members of its groups.
+  // The session may have been restored or moved here, with messages for the other members of its groups.
   const bool is_offline_suspended = !session.online && session.suspension() != nullptr;
-  if (changed || is_offline_suspended || session.deliveries_paused || has_overdue_messages(session, now))
+  if (changed || is_offline_suspended || session.deliveries_paused || ends_withholding(session, now)) {
     authorize_messages(world_, session, now);
+  } else {
+    authorize_unsubscribed(session, action, now);
+  }
   if (session.deliveries_paused && !session.unjudged) session.deliveries_paused = session.congested = false;
   follow_up(session, pass, backends, now);
+}
+
+/// UNSUBSCRIBE leaves the queue as it is, so a denial can find messages without a subscription.
+void SessionChecks::authorize_unsubscribed(Session& session, Action action, Now now) {
+  if (action < Action::suspend || !session.online || Judge(world_, session).awaits_rights()) return;
+  if (action == Action::suspend && asks_per_topic(*world_.channels.find(session.conn))) return;
+  if (!session.has_waiting()) return;
+  authorize_queue(world_, session, now);
+  world_.delivery.pump(session, now);
 }
 
 void SessionChecks::log_outcome(const Session& session, const SubscriptionCheck& pass) const {
@@ -121,6 +141,8 @@ void SessionChecks::log_outcome(const Session& session, const SubscriptionCheck&
 
 /// Active ones from the back, because a removal moves the last subscription into the gap.
 bool SessionChecks::judge_subscriptions(Session& session, SubscriptionCheck& pass, Budget& budget, Now now) {
+  if (pass.action != Action::preview) restore_delivery_filter(world_, session);
+  if (pass.action >= Action::remove && session.suspension() != nullptr) session.suspension()->expire();
   Judge judge(world_, session);
   const bool waits = judge.awaits_rights() && pass.action != Action::disinherit;
   const auto judgment = [&](std::string_view filter, SubscriptionOptions options) {
@@ -219,7 +241,20 @@ bool SessionChecks::is_due(Now now) const {
          (!schedule_.empty() && schedule_.begin()->first <= now.mono);
 }
 
+/// Publishers must not be refused for the sake of messages that nobody may read.
+void SessionChecks::evict_withheld() {
+  for (const auto& [client_id, due] : due_at_) {
+    Session* session = world_.sessions.find(client_id);
+    if (session == nullptr || session->suspension() == nullptr || session->suspension()->paged.empty())
+      continue;
+    session->suspension()->expire();
+    world_.sessions.request_check(*session);
+  }
+}
+
 void SessionChecks::tick(Now now) {
+  if (world_.delivery.is_store_full() && !was_store_full_) evict_withheld();
+  was_store_full_ = world_.delivery.is_store_full();
   if (is_due(now) && !std::exchange(is_running_, true))
     world_.jobs.run("checking sessions", std::bind_front(&SessionChecks::run_due, this), now);
 }

@@ -77,6 +77,8 @@ class SessionChecks {
                       SubscriptionOptions options);
   void take_active(Session& session, SubscriptionCheck& pass, Judgment judgment, std::string_view filter,
                    SubscriptionOptions options, Now now);
+  void authorize_unsubscribed(Session& session, Action action, Now now);
+  void evict_withheld();
   void log_outcome(const Session& session, const SubscriptionCheck& pass) const;
   /// Arranges the next check of a connected session, if it needs one.
   void follow_up(Session& session, const SubscriptionCheck& pass, Backends backends, Now now);
@@ -89,6 +91,7 @@ class SessionChecks {
   std::map<std::string, TimePoint> due_at_;  ///< by client id
   std::set<std::pair<TimePoint, std::string>> schedule_;
   bool is_running_ = false;
+  bool was_store_full_ = false;
 };
 
 }  // namespace meshmq::broker

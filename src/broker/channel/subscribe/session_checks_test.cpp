@@ -135,6 +135,84 @@ TEST_F(Enforced, WithheldMessagesSurviveACrashAndAMove) {
   EXPECT_EQ(rows(RowKind::message), 0);
 }
 
+TEST_F(Enforced, AFullStoreEvictsWithheldMessages) {
+  leave_backlog();
+  deny("t");
+  TestClient& client = login();
+  EXPECT_EQ(got(client), "2");
+  EXPECT_EQ(rows(RowKind::message), 2);
+  h->broker.publishing().set_full_queues({}, true);
+  EXPECT_EQ(got(client), "");
+  EXPECT_EQ(rows(RowKind::message), 0);
+}
+
+TEST_F(Enforced, ADenialCoversTheBacklogOfAnEndedSubscription) {
+  crash({.inflight_max = 1, .enforces_revocation = true});
+  set_denied("nothing");
+  TestClient& client = login().subscribes("t", 1);
+  write();
+  for (const char* payload : {"1", "2", "3"}) comes(payload, 1);
+  client.unsubscribes("t");
+  deny("t");
+  EXPECT_EQ(got(client), "1");
+  EXPECT_EQ(got(client), "");
+}
+
+class Filtered : public Enforced {
+ protected:
+  Filtered() { restart_filtering("nothing"); }
+  void restart_filtering(const char* denied) {
+    Config config{.enforces_revocation = true};
+    config.acl_filter_delivery = true;
+    crash(config);
+    deny(denied);
+  }
+};
+
+TEST_F(Filtered, ABacklogOutlastsATypoAndKeepsItsOrder) {
+  leave_backlog();
+  set_denied("t");
+  EXPECT_EQ(got(login()), "2");
+  restart_filtering("t");
+  comes("x", 1);
+  TestClient& client = login();
+  EXPECT_EQ(got(client), "");
+  comes("y", 1);
+  set_denied("nothing");
+  comes("4", 1);
+  EXPECT_EQ(got(client), "134");
+}
+
+TEST_F(Filtered, AReviewReleasesTheBacklog) {
+  leave_backlog();
+  deny("t");
+  TestClient& client = login();
+  EXPECT_EQ(got(client), "2");
+  deny("nothing");
+  EXPECT_EQ(got(client), "13");
+}
+
+TEST_F(Filtered, AnOfflineSessionFollowsTheCorrection) {
+  deny("t");
+  login().subscribes("t", 1).vanishes();
+  write();
+  comes("x", 1);
+  deny("nothing");
+  comes("1", 1);
+  EXPECT_EQ(got(login()), "1");
+}
+
+TEST_F(Filtered, RevokingIsFinal) {
+  leave_backlog();
+  deny("t");
+  TestClient& client = login();
+  EXPECT_EQ(got(client), "2");
+  review({.removes = true});
+  deny("nothing");
+  EXPECT_EQ(got(client), "");
+  EXPECT_EQ(rows(RowKind::message), 0);
+}
+
 TEST_F(Enforced, ASessionInMemoryWithholdsToo) {
   crash({.durable_sessions = false, .enforces_revocation = true});
   set_denied("nothing");
