@@ -35,6 +35,7 @@ void Device::connect(const std::shared_ptr<Process>& process) {
                        .client_id = id_,
                        .session_expiry_s = settings.persistent ? long_expiry_s : 0};
   if (settings.has_username) packet.username = id_;
+  if (!settings.other_username.empty()) packet.username = settings.other_username;
   const std::string will = payload_of(settings.will.value_or(0));
   if (settings.will)
     packet.will = {.topic = settings.will_topic, .payload = will, .qos = mqtt::QoS::at_least_once};

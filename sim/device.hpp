@@ -38,6 +38,7 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
     std::string will_topic{};
     std::function<bool(MessageId)> rejects{};  ///< with an error in PUBACK
     bool has_username = false;                 ///< which is its client ID
+    std::string other_username{};
   };
   Settings settings;
 

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "node/access/access_reviews.hpp"
+#include "node/access/login_gate.hpp"
 #include "node/dynsec/dynamic_security.hpp"
 #include "sim/device.hpp"
 #include "sim/scenario.hpp"
@@ -104,6 +105,7 @@ class ChangingRights final : public Scenario {
     note(fmt::format("the source of rights is {}", static_cast<int>(source_)));
     for (int i = 0; i < 6; ++i) add_reader(fmt::format("r{}", i));
     writer_->settings.zone = 1;
+    intruder_->settings = {.clean_start = true, .other_username = "intruder"};
     while (names_.size() < members_) add_node();
     join_all();
     scheduler.run_until(warm_up);
@@ -119,6 +121,7 @@ class ChangingRights final : public Scenario {
     config.access.dynsec = source_ == Source::dynsec;
     config.auth_cache.acl_ttl = std::chrono::seconds(1);
     config.broker.enforces_revocation = true;
+    config.broker.bind_sessions = true;
     config.broker.acl_nomatch_allow = false;
     config.broker.auth_order = {"-dynsec"};
     config.broker.more_zones.push_back({.bypass_auth = true, .enable_acl = false});
@@ -148,7 +151,7 @@ class ChangingRights final : public Scenario {
       if (source_ == Source::dynsec) access.add_backend(control.dynsec().make_backend({}));
       if (source_ >= Source::rules_backend)
         access.add_backend(std::make_unique<AclBackend>(*this, process), on_error_);
-      control.reviews().configured({}, {}, now);
+      control.reviews().configured({}, now);
     });
   }
 
@@ -185,15 +188,17 @@ class ChangingRights final : public Scenario {
 
   /// As the server does while it waits for a new hook server.
   void replace_authenticator(Process& process) {
-    process.with_control([](node::Control& control, Now now) {
-      control.access().suspend(now);
+    std::optional<node::LoginGate> gate;
+    process.with_control([&](node::Control& control, Now now) {
+      gate.emplace(control.access()).begin_change(now);
       control.access().keep_backends({"dynsec", "acl"}, now);
+      gate->update({.is_loading = true}, now);
     });
     work_for(2_s);
-    process.with_control([](node::Control& control, Now now) {
+    process.with_control([&](node::Control& control, Now now) {
       control.access().add_backend(std::make_unique<Authenticator>());
-      control.reviews().configured({}, {"auth.login.url"}, now);
-      control.access().chain().resume({}, now);
+      control.reviews().configured({"auth.login.url"}, now);
+      gate->update({}, now);
     });
   }
 
@@ -296,6 +301,7 @@ class ChangingRights final : public Scenario {
     for (const Micros end = scheduler.now_us() + time; scheduler.now_us() < end;) {
       for (auto& [name, reader] : readers_) act(reader);
       connect(*refused_);
+      connect(*intruder_);
       connect(*writer_);
       if (writer_->ready() && writer_->in_flight() < 4)
         writer_->publish(++outcome_.published, "t/1", mqtt::QoS::at_least_once);
@@ -324,6 +330,8 @@ class ChangingRights final : public Scenario {
   std::shared_ptr<Device> writer_ = make_device("writer", "none", {}, [] {});
   std::shared_ptr<Device> refused_ = make_device(
       "refused", "none", {}, [this] { violated("a login has passed between two authenticators"); });
+  std::shared_ptr<Device> intruder_ =
+      make_device("r0", "none", {}, [this] { violated("another user has taken the session of r0"); });
   std::size_t members_ = 2;
   std::uint64_t starts_ = 0;
   bool backend_fails_ = false;

@@ -13,6 +13,7 @@ namespace meshmq::sim {
 /// - Nothing published during a suspension arrives through it.
 /// - A client loses nothing that was acknowledged before its first denial, and receives again in the end.
 /// - No login meets half a replacement of the authenticator.
+/// - No other user can connect under the client ID of a session.
 Outcome run_rights(std::uint64_t seed, bool verbose);
 
 }  // namespace meshmq::sim

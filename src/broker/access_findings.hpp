@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -11,10 +12,24 @@
 
 #include "base/time.hpp"
 #include "broker/acl/access_policy.hpp"
+#include "broker/contract/ports/admission.hpp"
+#include "broker/contract/ports/peer.hpp"
 
 namespace meshmq::broker {
 
 struct Config;
+
+/// The login of a connected client.
+struct Login {
+  std::string client_id{};
+  std::string username{};
+  std::string backend{};  ///< that accepted it; empty: a built-in account, or none
+  LoginProof proof{};
+};
+struct DeniedLogin {
+  LoginProof proof{};    ///< a later connection of the client may have another
+  std::string_view why;  ///< a literal
+};
 
 struct AccessFindings {
   static constexpr std::size_t examples_max = 20;
@@ -28,6 +43,7 @@ struct AccessFindings {
   std::size_t pending_logins = 0;  ///< clients that are being authenticated again
   bool is_provisional = false;     ///< some clients are still waiting for their new rights
   std::vector<std::string> examples{};
+  std::shared_ptr<std::vector<Login>> logins{};  ///< see ReviewOptions::lists_logins
 
   bool any() const { return clients + subscriptions > 0; }
   void add(const AccessFindings& other) {
@@ -65,6 +81,8 @@ struct ReviewScope {
 struct ListenerPolicy {
   std::uint16_t zone = 0;
   bool requires_certificate = false;
+  /// Why its current files reject the credential, as a literal; empty if they do not.
+  std::function<std::string_view(const TlsCredential&)> tls_denial{};
 };
 
 /// Unless there is a `candidate`, suspended subscriptions that are allowed again resume.
@@ -77,9 +95,9 @@ struct ReviewOptions {
   bool skips_idle_workers = false;  ///< those without connections and suspended subscriptions
   /// Rights depend on more than the tables and the file in their default order.
   bool has_acl_backends = false;
-  std::vector<std::string> authenticators{};
-  /// When each of these backends was last deleted or got a new key, which voids its earlier results.
-  std::map<std::string, TimePoint> replaced_at{};
+  /// The pass only lists the logins, for the control thread to judge. The next pass gets the result.
+  bool lists_logins = false;
+  std::map<std::string, DeniedLogin, std::less<>> denied_logins{};  ///< by client ID
   /// Backends may now decide otherwise on the logins up to this time.
   std::optional<TimePoint> logins_changed_at{};
   std::map<std::uint16_t, ListenerPolicy> listeners{};  ///< by port

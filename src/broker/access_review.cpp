@@ -27,13 +27,26 @@ bool changes_acl_keys(const Config& zone, const Config& candidates) {
   return next.enable_acl != zone.enable_acl || next.acl_nomatch_allow != zone.acl_nomatch_allow;
 }
 
+std::string accepting_backend(const Channel& channel) {
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  return cached_auth != nullptr && cached_auth->rights.accepted_by ? cached_auth->rights.accepted_by->backend
+                                                                   : "";
+}
+
+std::string_view listener_denial(const ListenerPolicy& listener, const Channel& channel) {
+  if (!channel.peer || !channel.peer->tls_credential)
+    return listener.requires_certificate ? "it has no certificate, and its listener requires one" : "";
+  return listener.tls_denial ? listener.tls_denial(*channel.peer->tls_credential) : "";
+}
+
 }  // namespace
 
 AccessReview::AccessReview(World& world, Closing& closing, SessionLife& life, Authorizing& authorizing,
                            ReviewOptions options)
     : world_(world), closing_(closing), life_(life), authorizing_(authorizing), options_(std::move(options)) {
   world.local_rules_suffice = !options_.has_acl_backends;
-  if (options_.suspends) phase_ = Phase::connected;
+  if (options_.suspends || options_.lists_logins) phase_ = Phase::connected;
+  if (options_.lists_logins) findings_.logins = std::make_shared<std::vector<Login>>();
   ReviewScope& scope = options_.scope;
   if (options_.skips_idle_workers && world.connected_count + world.sessions.suspended_count() == 0)
     scope = {.all = false};
@@ -60,6 +73,10 @@ bool AccessReview::advance(Budget& budget, Now now) {
     budget.spend(1);
     const Session& session = *world_.sessions.find(next_);
     if (!session.listed || phase_ == (session.online ? Phase::offline : Phase::connected)) continue;
+    if (options_.lists_logins) {
+      list_login(*world_.channels.find(session.conn));
+      continue;
+    }
     bool done = false;
     const auto step = [&] { done = visit(budget, now); };
     Channel* channel = session.online ? world_.channels.find(session.conn) : nullptr;
@@ -67,10 +84,20 @@ bool AccessReview::advance(Budget& budget, Now now) {
     if (!done) return false;
   }
   findings_.suspended = world_.sessions.suspended_count();
-  if (phase_ != Phase::connected) return true;
+  if (phase_ != Phase::connected || options_.lists_logins) return true;
   phase_ = Phase::offline;
   next_ = begun_ = std::string();
   return advance(budget, now);
+}
+
+void AccessReview::list_login(const Channel& channel) {
+  const Session& session = *channel.session;
+  const Config& zone = zone_for(channel);
+  const bool claims_name = !session.username.view().empty() && !zone.bypass_auth &&
+                           std::ranges::count(zone.auth_order, "-mnesia") == 0;
+  if (session.anonymous && !claims_name) return;
+  findings_.logins->push_back({session.client_id.str(), session.username.str(), accepting_backend(channel),
+                               world_.channels.proof(channel.conn)});
 }
 
 bool AccessReview::visit(Budget& budget, Now now) {
@@ -80,7 +107,7 @@ bool AccessReview::visit(Budget& budget, Now now) {
     check_ = new_check();
     check_login(*world_.sessions.find(next_), now);
   }
-  // It may have ended with its connection.
+  // The session may have ended with its connection.
   Session* session = world_.sessions.find(next_);
   if (session == nullptr) return true;
   if (options_.candidate_zones &&
@@ -130,22 +157,18 @@ std::string_view AccessReview::login_denial(const Channel& channel) const {
   const Session& session = *channel.session;
   const Config& zone = zone_for(channel);
   const auto listener = options_.listeners.find(channel.listener_port);
-  if (listener != options_.listeners.end() && listener->second.requires_certificate &&
-      !(channel.peer && channel.peer->has_tls_credential))
-    return "it has no certificate, and its listener requires one";
-  const CachedAuthorization* cached_auth = authorization_of(channel);
-  if (cached_auth != nullptr && cached_auth->rights.accepted_by) {
-    const std::string& backend = cached_auth->rights.accepted_by->backend;
-    if (std::ranges::count(options_.authenticators, backend) == 0 ||
-        std::ranges::count(zone.auth_order, "-" + backend) > 0)
+  if (listener != options_.listeners.end()) {
+    if (const std::string_view denial = listener_denial(listener->second, channel); !denial.empty())
+      return denial;
+  }
+  const auto judged = options_.denied_logins.find(session.client_id.view());
+  if (judged != options_.denied_logins.end() && judged->second.proof == world_.channels.proof(channel.conn))
+    return judged->second.why;
+  if (const std::string backend = accepting_backend(channel); !backend.empty()) {
+    if (std::ranges::count(zone.auth_order, "-" + backend) > 0)
       return "the backend that accepted it is no longer used";
-    const auto replaced = options_.replaced_at.find(backend);
-    if (replaced != options_.replaced_at.end() && cached_auth->rights.accepted_by->at <= replaced->second)
-      return "the backend that accepted it was replaced, or has a new key";
   } else if (session.anonymous) {
     if (!zone.allow_anonymous) return "it is anonymous, and allow_anonymous is false";
-  } else if (session.password_changed) {
-    return "its password has changed, or its user name has become an account";
   } else if (std::ranges::count(zone.auth_order, "-mnesia") >
              std::ranges::count(channel.zone->auth_order, "-mnesia")) {
     return "the backend that accepted it is no longer used";

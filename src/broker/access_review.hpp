@@ -31,6 +31,7 @@ class AccessReview {
   bool enforces() const { return options_.removes || options_.suspends; }
   /// Sets `next_` to the first session of the scope from there on. False: there is none.
   bool find_next();
+  void list_login(const Channel& channel);
   /// False: the session needs another slice.
   bool visit(Budget& budget, Now now);
   /// The zone that the client would get now.

@@ -263,17 +263,8 @@ void Clients::review(std::string_view client_id, Review judge, Now now) {
   if (Channel* channel = connected(client_id)) look_at(*channel, now);
 }
 
-void Clients::note_changed_passwords(std::function<bool(const ConnectedClient&)> has_old_password, Now now) {
-  const auto mark = [selects = std::move(has_old_password)](Channel& channel, Now) {
-    Session* session = channel.session;
-    if (session != nullptr && selects({session->client_id, session->username, session->peername}))
-      session->password_changed = true;
-  };
-  world_.jobs.run("marking old passwords", channel_pass(world_.channels, mark), now);
-}
-
 void Clients::review_access(ReviewOptions options, Now now, std::function<void(const AccessFindings&)> done) {
-  const bool removes = options.removes || options.suspends;
+  const bool removes = (options.removes || options.suspends) && !options.lists_logins;
   const auto pass = std::make_shared<AccessReview>(world_, closing_, life_, authorizing_, std::move(options));
   const auto report = [pass, done = std::move(done)](Now) { done(pass->findings()); };
   const Jobs::Step step = followed_by(std::bind_front(&AccessReview::advance, pass), report);

@@ -51,8 +51,6 @@ class Clients {
   /// Disconnects the clients that `judge` rejects; with a client id, only that one is checked. Their sessions
   /// are kept.
   void review(std::string_view client_id, Review judge, Now now);
-  /// Marks the connected clients that `has_old_password` selects, for review_access().
-  void note_changed_passwords(std::function<bool(const ConnectedClient&)> has_old_password, Now now);
   /// Runs an AccessReview in a job.
   void review_access(ReviewOptions options, Now now, std::function<void(const AccessFindings&)> done);
   /// Starts or stops refusing CONNECT with 0x9C (Use another server).

@@ -144,7 +144,7 @@ struct ControlParts {
   Upkeep upkeep;
   IntegrationPart integration;
   QueueControl queues{lane_context(), [this](std::string_view lane) { return listing.has_route(lane); }};
-  AccessReviews reviews{access, ports, [this] { return opening.ready(); }, log};
+  AccessReviews reviews{access, ports, jobs, [this] { return opening.ready(); }, log};
   Succession succession{config, ports, cluster};
   ClusterLeave leave{
       {config, ports, cluster, sessions.moves(), succession, evacuation, integration.managed(), log}};

@@ -142,6 +142,30 @@ Result<void> Context::share_tickets(const std::shared_ptr<const TicketKeys>& key
   return {};
 }
 
+int Context::verify(const std::vector<X509Ptr>& chain) const {
+  if (!options_.verify_peer) return X509_V_OK;
+  STACK_OF(X509)* untrusted = sk_X509_new_null();
+  for (const X509Ptr& certificate : chain) sk_X509_push(untrusted, certificate.get());
+  X509_STORE_CTX* check = X509_STORE_CTX_new();
+  int result = X509_V_ERR_OUT_OF_MEM;
+  X509_STORE* store = SSL_CTX_get_cert_store(main_->context.get());
+  if (check != nullptr && X509_STORE_CTX_init(check, store, chain.front().get(), untrusted) == 1) {
+    X509_STORE_CTX_set_flags(check, X509_V_FLAG_NO_CHECK_TIME);
+    X509_STORE_CTX_set_depth(check, options_.depth);
+    result = X509_verify_cert(check) == 1 ? X509_V_OK : X509_STORE_CTX_get_error(check);
+  }
+  X509_STORE_CTX_free(check);
+  sk_X509_free(untrusted);
+  ERR_clear_error();
+  return result;
+}
+
+bool Context::has_same_psk(const std::string& identity, const Context& other) const {
+  const auto own = psk_.find(identity);
+  const auto theirs = other.psk_.find(identity);
+  return own != psk_.end() && theirs != other.psk_.end() && own->second == theirs->second;
+}
+
 std::vector<Expiry> Context::expiries() const {
   std::vector<Expiry> all = trust_expiries_;
   all.insert(all.end(), main_->expiries.begin(), main_->expiries.end());

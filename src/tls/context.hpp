@@ -40,6 +40,9 @@ class Context {
   const Options& options() const { return options_; }
   /// The expiry dates of the files as they were loaded.
   std::vector<Expiry> expiries() const;
+  /// Verifies a client's certificates, its own first, without regard to dates. Returns X509_V_....
+  int verify(const std::vector<X509Ptr>& chain) const;
+  bool has_same_psk(const std::string& identity, const Context& other) const;
   /// The identity whose pre-shared key the handshake used; empty if none.
   static std::string psk_identity(const SSL* ssl);
 

@@ -363,6 +363,7 @@ void Authorizing::take_review(Channel& channel, const Admission& admission, Now 
   }
   cached_auth.needs_account = cached_auth.is_automatic_review = false;
   channel.session->anonymous = admission.anonymous;
+  world_.channels.set_proof(channel.conn, admission.proof);
   take_rights(channel, AdmissionPurpose::review, *admission.rights, now);
 }
 

@@ -26,6 +26,7 @@ class ChannelTable {
   }
   void erase(ConnId conn) {
     channels_[conn.value].reset();
+    if (conn.value < proofs_.size()) proofs_[conn.value] = {};
     --size_;
   }
   Channel* find(ConnId conn) const {
@@ -35,6 +36,14 @@ class ChannelTable {
   Channel* find(ConnId conn, std::uint32_t generation) const {
     Channel* channel = find(conn);
     return channel != nullptr && channel->generation == generation ? channel : nullptr;
+  }
+  LoginProof proof(ConnId conn) const {
+    return conn.value < proofs_.size() ? proofs_[conn.value] : LoginProof();
+  }
+  void set_proof(ConnId conn, LoginProof proved) {
+    if (proved == proof(conn)) return;
+    proofs_.resize(channels_.size());
+    proofs_[conn.value] = proved;
   }
   std::size_t size() const { return size_; }
   /// All ConnIds are below this.
@@ -49,6 +58,7 @@ class ChannelTable {
 
  private:
   std::vector<std::unique_ptr<Channel>> channels_;
+  std::vector<LoginProof> proofs_;  ///< apart from the channels, so that anonymous clients cost nothing
   std::size_t size_ = 0;
   std::uint32_t last_generation_ = 0;
 };

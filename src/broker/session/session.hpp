@@ -103,7 +103,6 @@ struct Session {
   bool listed : 1 = false;  ///< it is a client's, and in the registry
   // --- of the last connection to this worker, for AccessReview
   bool anonymous : 1 = false;
-  bool password_changed : 1 = false;
   // --- for SessionChecks; the first four are stored
   bool has_local_rights : 1 = false;    ///< they follow from its names and its address alone
   bool is_enforced : 1 = false;         ///< auth.revocation = enforce has applied to it

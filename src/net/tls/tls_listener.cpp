@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "net/tls/client_credential.hpp"
 #include "net/tls/tls_stage.hpp"
 #include "tls/context.hpp"
 
@@ -31,6 +32,10 @@ std::pair<ssl_st*, std::shared_ptr<const void>> TlsListener::make_ssl() const {
   std::shared_ptr<const tls::Context> now = context();
   ssl_st* ssl = now->make_ssl().release();
   return {ssl, std::move(now)};
+}
+
+std::string_view TlsListener::denial(const broker::TlsCredential& credential) const {
+  return static_cast<const ClientCredential&>(credential).denial(context());
 }
 
 std::vector<tls::Expiry> TlsListener::expiries() const {

@@ -44,6 +44,8 @@ class TlsListener : public std::enable_shared_from_this<TlsListener> {
   /// Whether a file has changed since the last attempt to read it.
   bool files_changed() const { return stamps_.changed(); }
   std::vector<tls::Expiry> expiries() const;
+  /// Why the current files reject a connected client; empty if they do not. From any thread.
+  std::string_view denial(const broker::TlsCredential& credential) const;
   const std::string& setting() const { return options_.setting; }
 
  private:

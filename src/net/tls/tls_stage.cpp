@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "mqtt/utf8.hpp"
+#include "net/tls/client_credential.hpp"
 #include "tls/certificate_names.hpp"
 
 namespace meshmq::net {
@@ -192,13 +193,13 @@ void TlsStage::describe(PeerFacts& peer) const {
   X509* certificate = SSL_get0_peer_certificate(ssl_.get());
   if (certificate == nullptr) {
     const std::string identity = tls::Context::psk_identity(ssl_.get());
-    peer.has_tls_credential = !identity.empty();
+    if (!identity.empty()) peer.tls_credential = std::make_shared<ClientCredential>(context_, ssl_.get());
     if (!mqtt::is_valid_utf8(identity)) return;
     if (context_->options().peer_cert_as_username != tls::PeerCertAs::nothing) peer.username = identity;
     if (context_->options().peer_cert_as_clientid != tls::PeerCertAs::nothing) peer.clientid = identity;
     return;
   }
-  peer.has_tls_credential = true;
+  peer.tls_credential = std::make_shared<ClientCredential>(context_, ssl_.get());
   peer.cn = tls::common_name(certificate);
   peer.dn = tls::distinguished_name(certificate);
   if (context_->options().reports_certificate)

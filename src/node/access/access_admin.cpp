@@ -82,18 +82,6 @@ bool AccessAdmin::has_acl_backends() {
   return reorders_acl() || std::ranges::any_of(chain_.members(), &AuthMember::authorizes);
 }
 
-void AccessAdmin::users_reconfigured(const std::vector<ConfiguredUser>& former) {
-  AccessRevoked whom{.reason = mqtt::ReasonCode::bad_user_name_or_password};
-  std::set<std::tuple<bool, std::string_view, std::string_view>> current;
-  for (const ConfiguredUser& user : config_.users)
-    current.emplace(user.by_client_id, user.name, user.password);
-  for (const ConfiguredUser& user : former) {
-    if (!current.contains({user.by_client_id, user.name, user.password}))
-      (user.by_client_id ? whom.client_ids : whom.usernames).insert(user.name);
-  }
-  if (!whom.client_ids.empty() || !whom.usernames.empty()) tell_workers(ports_, config_.workers, whom);
-}
-
 bool AccessAdmin::has_cluster_tables(Now now) const {
   const std::vector<std::string> awaited = cluster_.contact().awaited(now);
   return awaited.empty() ||
@@ -142,17 +130,19 @@ void AccessAdmin::handle(const ClientFlapping& m, Now now) {
 
 void AccessAdmin::send_revoked(Now now) {
   for (AccessRevoked& whom : tables_.take_revoked(now, config_.access.protect_usernames)) {
+    if (whom.reason != mqtt::ReasonCode::banned) note_affected(whom);
+    if (whom.reason == mqtt::ReasonCode::bad_user_name_or_password) {
+      const auto checks_old_hash = [&](const broker::AdmissionRequest& request) {
+        return whom.client_ids.contains(request.client_id) || whom.usernames.contains(request.username);
+      };
+      chain_.restart_if(checks_old_hash, now);
+      continue;
+    }
     for (const ConfiguredUser& user : config_.users) {
       if (whom.reason != mqtt::ReasonCode::banned)
         (user.by_client_id ? whom.client_ids : whom.usernames).erase(user.name);
     }
     tell_workers(ports_, config_.workers, whom);
-    if (whom.reason != mqtt::ReasonCode::bad_user_name_or_password) continue;
-    note_affected(whom);
-    const auto checks_old_hash = [&](const broker::AdmissionRequest& request) {
-      return whom.client_ids.contains(request.client_id) || whom.usernames.contains(request.username);
-    };
-    chain_.restart_if(checks_old_hash, now);
   }
 }
 

@@ -56,8 +56,8 @@ class AccessAdmin final : public ControlPart {
   void keep_backends(const std::vector<std::string>& names, Now now);
   /// Whether a client's rights can differ from the tables and the file in their default order.
   bool has_acl_backends();
-  /// Notes the changed or removed passwords of auth.user.* and auth.client.*.
-  void users_reconfigured(const std::vector<ConfiguredUser>& former);
+  /// Makes connected clients fetch their rights from the current ACL sources.
+  void outdate_rights() { tell_workers(ports_, config_.workers, AclSourcesChanged{has_acl_backends()}); }
   /// The sessions whose rights may have changed. AccessReviews resets it.
   broker::ReviewScope& affected() { return affected_; }
 
@@ -68,6 +68,7 @@ class AccessAdmin final : public ControlPart {
   std::vector<std::string> members_without_live_access() const;
   const cluster::Cluster& cluster_view() const { return cluster_; }
 
+  Alarms& alarms() { return alarms_; }
   AuthChain& chain() { return chain_; }
   AccessTables& tables() { return tables_; }
   const AccessTables& tables() const { return tables_; }

@@ -17,30 +17,16 @@ constexpr int review_rest_factor = 20;
 
 }  // namespace
 
-std::vector<std::string> AccessReviews::authenticators() const {
-  std::vector<std::string> names;
-  for (const AuthMember& member : access_.chain().members()) {
-    if (member.is_asked(AuthQuestion::About::connect)) names.push_back(member.name);
-  }
-  return names;
-}
-
-void AccessReviews::configured(Listeners listeners, const std::set<std::string>& changed, Now now) {
+void AccessReviews::configured(const std::set<std::string>& changed, Now now) {
   is_configured_ = true;
-  logins_.listeners = std::move(listeners);
-  for (const std::string& name : std::exchange(logins_.authenticators, authenticators())) {
-    const bool has_new_key =
-        changed.contains("auth." + name + ".secret") || changed.contains("auth." + name + ".pubkey");
-    if (has_new_key || std::ranges::count(logins_.authenticators, name) == 0)
-      logins_.replaced_at[name] = now.mono;
-  }
+  judge_.configured(changed);
   const auto changes_chain = [&](const std::string& key) {
     return key.ends_with("auth_order") || key.starts_with("exhook.server.") ||
-           std::ranges::any_of(logins_.authenticators, [&](const std::string& name) {
+           std::ranges::any_of(judge_.authenticators(), [&](const std::string& name) {
              return key.starts_with("auth." + name + ".");
            });
   };
-  if (std::ranges::any_of(changed, changes_chain)) logins_.logins_changed_at = now.mono;
+  if (std::ranges::any_of(changed, changes_chain)) logins_changed_at_ = now.mono;
 }
 
 void AccessReviews::tick(Now now) {
@@ -76,18 +62,39 @@ void AccessReviews::request(broker::ReviewOptions options, Done done, Now now) {
 void AccessReviews::start(Now now) {
   // The workers get all changes so far first.
   access_.write_rows(now);
-  auto options = std::make_shared<broker::ReviewOptions>(reviews_.front().options);
-  options->has_acl_backends = access_.has_acl_backends() || !has_policy();
-  options->authenticators = authenticators();
-  options->replaced_at = logins_.replaced_at;
-  options->listeners = logins_.listeners;
+  broker::ReviewOptions& options = reviews_.front().options;
+  options.listeners = listeners();
   // Without a cache, passwords may be valid only once.
-  if (access_.config().auth_cache.ttl != Duration()) options->logins_changed_at = logins_.logins_changed_at;
+  if (access_.config().auth_cache.ttl != Duration()) options.logins_changed_at = logins_changed_at_;
   started_at_ = now.mono;
-  tell_workers(ports_, access_.config().workers, ReviewAccess{std::move(options)});
+  start_pass(/*lists_logins=*/true);
+}
+
+void AccessReviews::start_pass(bool lists_logins) {
+  Review& review = reviews_.front();
+  review.replies = 0;
+  review.options.lists_logins = lists_logins;
+  review.options.has_acl_backends = access_.has_acl_backends() || !has_policy();
+  tell_workers(ports_, access_.config().workers,
+               ReviewAccess{std::make_shared<broker::ReviewOptions>(review.options)});
+}
+
+bool AccessReviews::judge_logins(std::vector<broker::Login>& logins, Budget& budget) {
+  Review& review = reviews_.front();
+  for (; !logins.empty(); logins.pop_back()) {
+    if (budget.exhausted()) return false;
+    budget.spend(2);
+    if (const std::string_view why = judge_.denial(logins.back()); !why.empty())
+      review.options.denied_logins[logins.back().client_id] = {logins.back().proof, why};
+  }
+  if (++review.replies == access_.config().workers) start_pass(/*lists_logins=*/false);
+  return true;
 }
 
 void AccessReviews::handle(const AccessReviewed& m, Now now) {
+  if (const auto logins = m.findings.logins)
+    return jobs_.run(
+        "judging logins", [this, logins](Budget& budget, Now) { return judge_logins(*logins, budget); }, now);
   reviews_.front().findings.add(m.findings);
   if (++reviews_.front().replies < access_.config().workers) return;
   const Review review = std::move(reviews_.front());

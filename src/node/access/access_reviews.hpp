@@ -5,24 +5,30 @@
 #include <functional>
 #include <set>
 
+#include "base/jobs.hpp"
 #include "broker/access_findings.hpp"
 #include "node/access/access_admin.hpp"
+#include "node/access/login_judge.hpp"
 
 namespace meshmq::node {
 
-/// One review runs at a time. After a change it visits only the affected sessions. Thread rule: one owner.
+/// One review runs at a time. After a change it visits only the affected sessions. The workers first list
+/// their logins, which are judged here, and then judge the rest themselves. Thread rule: one owner.
 class AccessReviews final : public ControlPart {
  public:
   using Done = std::function<void(const broker::AccessFindings&)>;
   using Listeners = std::map<std::uint16_t, broker::ListenerPolicy>;
 
   /// Until the node `is_ready`, its tables may be incomplete.
-  AccessReviews(AccessAdmin& access, ControlPorts& ports, std::function<bool()> is_ready, Logger log)
-      : access_(access), ports_(ports), is_ready_(std::move(is_ready)), log_(log) {}
+  AccessReviews(AccessAdmin& access, ControlPorts& ports, Jobs& jobs, std::function<bool()> is_ready,
+                Logger log)
+      : access_(access), ports_(ports), jobs_(jobs), is_ready_(std::move(is_ready)), log_(log) {}
+
+  std::function<Listeners()> listeners = [] { return Listeners(); };
 
   /// Call it whenever the chain has been configured; automatic reviews begin with the first call. `changed`
   /// are the keys with new values.
-  void configured(Listeners listeners, const std::set<std::string>& changed, Now now);
+  void configured(const std::set<std::string>& changed, Now now);
   /// The caller sets the options up to `scope`.
   void request(broker::ReviewOptions options, Done done, Now now);
   /// What the last review has found and left in place; empty if nothing.
@@ -40,17 +46,21 @@ class AccessReviews final : public ControlPart {
     std::size_t replies = 0;
     broker::AccessFindings findings{};
   };
-  std::vector<std::string> authenticators() const;
   bool has_policy() const { return is_ready_() && access_.chain().is_open(); }
   void start(Now now);
+  void start_pass(bool lists_logins);
+  /// False: the list needs another slice.
+  bool judge_logins(std::vector<broker::Login>& logins, Budget& budget);
   void report(const Review& review, Now now);
 
   AccessAdmin& access_;
   ControlPorts& ports_;
+  Jobs& jobs_;
   const std::function<bool()> is_ready_;
   const Logger log_;
-  broker::ReviewOptions logins_;  ///< as of configured()
-  std::deque<Review> reviews_;    ///< the first one runs
+  LoginJudge judge_{access_.config(), access_.tables(), access_.chain()};
+  std::optional<TimePoint> logins_changed_at_;
+  std::deque<Review> reviews_;  ///< the first one runs
   bool is_configured_ = false;
   bool is_first_ = true;
   TimePoint started_at_{};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/channel/access.hpp"
+#include "node/access/login_judge.hpp"
 #include "node/access/revocation.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/digest.hpp"
@@ -83,7 +84,9 @@ Admission Admissions::begin_exchange(const Asker& asker, AdmissionRequest& reque
                     now.mono + config_.auth_timeout};
   if (const auto begun = exchange.scram.begin(first); !begun)
     return refusal(ReasonCode::not_authorized, begun.error().message);
-  std::string challenge = exchange.scram.challenge(verifier_for(exchange, now));
+  const sasl::ScramVerifier verifier = verifier_for(exchange, now);
+  exchange.login_proof = LoginJudge::proof_of(verifier);
+  std::string challenge = exchange.scram.challenge(verifier);
   // Stalled exchanges block neither password logins nor exchanges that make progress.
   exchange_slots_.set_places(config_.auth_pending_max);
   exchange_slots_.leave(asker);
@@ -135,7 +138,7 @@ Admission Admissions::finish_exchange(const Exchange& exchange, std::string_view
   if (bans_hold && request.username.empty()) {
     if (auto ban = banned({.username = username}, now)) return *std::move(ban);
   }
-  return {.data = *std::move(proof), .username = username};
+  return {.data = *std::move(proof), .username = username, .proof = exchange.login_proof};
 }
 
 /// base64 has no comma.

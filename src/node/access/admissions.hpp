@@ -43,6 +43,7 @@ class Admissions final : public ControlPart {
     broker::AdmissionRequest request;
     sasl::ScramExchange scram;
     TimePoint deadline;
+    broker::LoginProof login_proof{};
   };
 
   std::optional<broker::Admission> banned(const broker::AdmissionRequest& request, Now now) const;

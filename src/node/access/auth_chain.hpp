@@ -42,6 +42,7 @@ class AuthChain {
   void keep_only(const std::vector<std::string>& names);
   /// Starts the running requests of these clients again.
   void restart_if(const std::function<bool(const broker::AdmissionRequest&)>& selects, Now now);
+  void set_proofs(ProofSource proofs) { context_.proofs = std::move(proofs); }
   void set_preconditions(Preconditions conditions) { context_.preconditions = std::move(conditions); }
   void set_offload(AuthOffload offload);
   void set_initial_attributes(InitialAttributes compute) { context_.initial_attributes = std::move(compute); }

@@ -102,6 +102,8 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
 }
 
 void AuthWalk::plan_login() {
+  // A password may be replaced while it is being checked, so the proof is taken first.
+  if (context_.proofs) built_in_proof_ = context_.proofs(members_.front().name, question_);
   for (AuthMember* member : zone().bypass_auth ? std::vector<AuthMember*>() : members(zone().auth_order)) {
     if (member->gate && !member->is_asked(About::connect)) continue;
     if (const auto condition = context_.preconditions.find(member->name);
@@ -211,6 +213,8 @@ void AuthWalk::accept(AuthMember& member) {
   const AuthAnswer& answer = outcome_.answer;
   steps_.clear();
   outcome_.member = member.name;
+  outcome_.admission.proof =
+      member.gate && context_.proofs ? context_.proofs(member.name, question_) : built_in_proof_;
   rights_ = {.accepted_by = answer.origin,
              .reviewable = rights_.reviewable,
              .superuser = answer.superuser.value_or(false),

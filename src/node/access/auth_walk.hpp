@@ -75,6 +75,7 @@ class AuthWalk {
   Plan plan_;
   AuthQuestion question_;
   std::deque<Step> steps_;
+  broker::LoginProof built_in_proof_;
   AuthOutcome outcome_;
   broker::Rights rights_;
   const AuthMember* ignored_ = nullptr;  ///< it has failed to authenticate, with on_error = ignore

@@ -17,6 +17,9 @@
 
 namespace meshmq::node {
 
+/// What a client proves if this member of the chain accepts it.
+using ProofSource = std::function<broker::LoginProof(const std::string& member, const AuthQuestion&)>;
+
 /// What the gates of a chain share.
 struct GateContext {
   const Config& config;
@@ -27,6 +30,7 @@ struct GateContext {
   std::deque<std::pair<AuthQuestionId, AuthAnswer>> answers{};
   InitialAttributes initial_attributes{};
   Preconditions preconditions{};
+  ProofSource proofs{};
   std::string refusal{};             ///< why no client is accepted; empty: the chain decides
   AuthSource* suspension = nullptr;  ///< if set, all walks wait for it
 };

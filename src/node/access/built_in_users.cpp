@@ -15,19 +15,6 @@ AuthAnswer bad_password(bool brought_one) {
                           brought_one ? "wrong password" : "no password provided");
 }
 
-/// [auth.protect_usernames] ACL rules trust the username, which the password of a client ID does not prove.
-bool names_other_account(const Config& config, const AccessTables& tables, const AuthQuestion& question) {
-  const std::string& name = question.username;
-  if (!config.access.protect_usernames || name.empty()) return false;
-  const bool is_own_id = name == question.client_id;
-  const auto has_name = [&](const ConfiguredUser& user) {
-    return user.name == name && !(user.by_client_id && is_own_id);
-  };
-  return tables.user({SubjectKind::username, name}) || tables.is_scram_user(name) ||
-         (!is_own_id && tables.user({SubjectKind::client_id, name})) ||
-         std::ranges::any_of(config.users, has_name);
-}
-
 AuthAnswer borrowed_username() {
   return AuthAnswer::deny(mqtt::ReasonCode::bad_user_name_or_password,
                           "the username belongs to another account (auth.protect_usernames)");
@@ -48,6 +35,18 @@ std::vector<UserRow> stored_users(const Config& config, const AccessTables& tabl
 }
 
 }  // namespace
+
+bool names_other_account(const Config& config, const AccessTables& tables, const AuthQuestion& question) {
+  const std::string& name = question.username;
+  if (!config.access.protect_usernames || name.empty()) return false;
+  const bool is_own_id = name == question.client_id;
+  const auto has_name = [&](const ConfiguredUser& user) {
+    return user.name == name && !(user.by_client_id && is_own_id);
+  };
+  return tables.user({SubjectKind::username, name}) || tables.is_scram_user(name) ||
+         (!is_own_id && tables.user({SubjectKind::client_id, name})) ||
+         std::ranges::any_of(config.users, has_name);
+}
 
 std::optional<AuthAnswer> ConfiguredUsers::ask(AuthQuestionId, const AuthQuestion& question) {
   bool known = false;

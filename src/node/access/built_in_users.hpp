@@ -11,6 +11,9 @@
 
 namespace meshmq::node {
 
+/// [auth.protect_usernames] ACL rules trust the username, which the password of a client ID does not prove.
+bool names_other_account(const Config& config, const AccessTables& tables, const AuthQuestion& question);
+
 /// Users from auth.user.* and auth.client.*. A user that is also in the tables may use either password.
 class ConfiguredUsers final : public AuthSource {
  public:

@@ -34,8 +34,6 @@ std::string host_of(std::string_view peername) {
 }
 
 void disconnect_revoked(broker::Clients& clients, const Config& config, const AccessRevoked& whom, Now now) {
-  if (whom.reason == mqtt::ReasonCode::bad_user_name_or_password)
-    return clients.note_changed_passwords(std::bind_front(is_revoked, whom), now);
   const auto verdict =
       [&config, kept = std::make_shared<const AccessRevoked>(whom)](const broker::ConnectedClient& client) {
         const bool asked = is_checked_in(config.broker.zone(client.zone), kept->reason);

@@ -15,7 +15,6 @@ namespace meshmq::node {
 std::string host_of(std::string_view peername);
 
 /// Disconnects the selected clients of a worker, except in zones that skip that check of bans or users.
-/// Those whose password has changed are only marked.
 void disconnect_revoked(broker::Clients& clients, const Config& config, const AccessRevoked& whom, Now now);
 
 }  // namespace meshmq::node

@@ -46,6 +46,9 @@ class WorkerAccess final : public broker::AdmissionPort {
     worker_.broker.connecting().admission_done(token, std::move(m.admission), now);
   }
   void handle(const AnswersForgotten& m, Now now) { worker_.broker.authorizing().forget(m.what, now); }
+  void handle(const AclSourcesChanged& m, Now now) {
+    worker_.broker.authorizing().sources_changed(m.has_backends, now);
+  }
   void handle(AccessChanged& m, Now) { worker_.broker.access().set(std::move(m.policy)); }
   void handle(AclChanged& m, Now) {
     for (auto& [whom, name, rules] : m.changes) worker_.broker.access().set_acl(whom, name, std::move(rules));

@@ -378,6 +378,9 @@ struct ReviewAccess {
 struct CommandsDone {
   Token token = 0;
 };
+struct AclSourcesChanged {
+  bool has_backends = false;
+};
 struct AnswersForgotten {
   broker::Forgetting what;
 };
@@ -542,15 +545,16 @@ struct ToWorkerIntegration {
 using ToWorker =
     OneOf<SubscribeDone, RestoreWill, DescribeSession, ExpectSession, ExclusiveLost, Retained, DelayDone,
           PeerUp, PeerDown, PeerGone, MembersChanged, ConfigChanged, MemoryChanged, WatchesChanged,
-          AccessChanged, AclChanged, AccessRevoked, ReviewAccess, AnswersForgotten, Admitted, PublishRequest,
-          Query, ShutDown, SendAway, ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed,
-          SessionCaughtUp, SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFlushBarrier,
-          CheckBinding, ClaimRefused, SnapshotSessions, SessionRestore, RestoreEnd, JournalOpened,
-          SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers,
-          CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited,
-          DiscardRestored, HoldForRestored, AssignWills, KeepExpired, ProcessesChanged, ExpectDuplicates,
-          ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
-          CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, PauseClients,
-          QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues, CommandsDone>;
+          AccessChanged, AclChanged, AclSourcesChanged, AccessRevoked, ReviewAccess, AnswersForgotten,
+          Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone, SessionKnown, SessionExport,
+          SessionImport, SessionRelayed, SessionCaughtUp, SessionArrivalOver, SessionLeavingOver,
+          SessionTakeBack, SendFlushBarrier, CheckBinding, ClaimRefused, SnapshotSessions, SessionRestore,
+          RestoreEnd, JournalOpened, SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten,
+          EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
+          SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, KeepExpired,
+          ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues,
+          StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints,
+          FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration,
+          ToWorkerQueues, CommandsDone>;
 
 }  // namespace meshmq::node

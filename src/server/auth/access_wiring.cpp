@@ -2,14 +2,16 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
+#include "base/hash.hpp"
 #include "broker/broker.hpp"
-#include "broker/channel/authorizing.hpp"
 #include "broker/clients.hpp"
 #include "net/io/clock.hpp"
 #include "node/worker.hpp"
 #include "server/auth/group_probe.hpp"
 #include "server/control/await_orders.hpp"
+#include "server/settings/listener_setup.hpp"
 #include "server/upgrade/downgrade.hpp"
 
 namespace meshmq::server {
@@ -31,15 +33,29 @@ std::string policy_unknown_to_0_3(const node::SharedSettings& shared) {
 }
 
 /// A connection knows only the port of its listener, so listeners that share one are left out.
-node::AccessReviews::Listeners listener_policies(const config::Config& config) {
+node::AccessReviews::Listeners listener_policies(const config::Config& config,
+                                                 const AccessWiring::TlsOf& tls_of) {
   node::AccessReviews::Listeners policies;
   for (const config::Listener& listener : config.listeners) {
     if (std::ranges::count(config.listeners, listener.port, &config::Listener::port) != 1) continue;
     policies[listener.port] = {listener.zone_index, listener.port != 0 && listener.has_tls() &&
                                                         listener.tls.verify_peer &&
                                                         listener.tls.fail_if_no_peer_cert};
+    if (const auto tls = tls_of(listener_id(listener)); tls && listener.port != 0)
+      policies[listener.port].tls_denial = std::bind_front(&net::TlsListener::denial, tls);
   }
   return policies;
+}
+
+/// Stores hashes of the file's path and content. True: the last call had the same path, and other content.
+bool record_loaded_acl(const std::filesystem::path& data_dir, std::string_view path,
+                       std::string_view content) {
+  const std::filesystem::path record = data_dir / "acl-file.hash";
+  std::uint64_t former_path = 0;
+  std::uint64_t former_content = 0;
+  std::ifstream(record) >> former_path >> former_content;
+  std::ofstream(record) << hash_bytes(path) << ' ' << hash_bytes(content) << '\n';
+  return former_path == hash_bytes(path) && former_content != hash_bytes(content);
 }
 
 }  // namespace
@@ -47,15 +63,16 @@ node::AccessReviews::Listeners listener_policies(const config::Config& config) {
 AccessWiring::AccessWiring(const Parts& parts) : parts_(parts) {
   node::Control& control = parts_.context.control;
   control.refuse_older_nodes([&control] { return policy_unknown_to_0_3(control.shared_settings()); });
+  reviews_.listeners = [this] { return listener_policies(parts_.conf.current(), parts_.tls_of); };
   parts_.hooks.attach(parts_.context);
   parts_.hooks.on_loaded = [this] {
-    if (backends_.replace_hooks(parts_.hooks.make_backend())) sources_changed_ = true;
+    if (backends_.replace_hooks(parts_.hooks.make_backend())) gate_.acl_sources_changed();
     update_gate();
   };
 }
 
 Result<void> AccessWiring::start() {
-  access_.suspend(net::read_clock());
+  gate_.begin_change(net::read_clock());
   if (auto applied = apply_changed(); !applied) return applied;
   if (auto started = parts_.hooks.configure(parts_.conf.current(), {}); !started) return started;
   update_gate();
@@ -66,12 +83,11 @@ void AccessWiring::reconfigure(const RuntimeConfig::Applied& applied) {
   for (const std::string& key : applied.keys) {
     // Preconditions know the listeners.
     if (is_access_key(key) || key.starts_with("listener.")) changed_.insert(key);
-    if (key.find("acl_order") != std::string::npos) sources_changed_ = true;
+    if (key.find("acl_order") != std::string::npos) gate_.acl_sources_changed();
   }
   parts_.shell.event([&](node::Control& control) {
-    if (!changed_.empty()) access_.suspend(net::read_clock());
+    if (!changed_.empty()) gate_.begin_change(net::read_clock());
     control.reconfigure(applied.config.node);
-    access_.users_reconfigured(applied.former.node.users);
   });
   if (changed_.empty()) return;
   apply_or_close();
@@ -82,8 +98,8 @@ Result<void> AccessWiring::apply_changed() {
   const config::Config& config = parts_.conf.current();
   const auto affects_acl = backends_.configure(config, changed_);
   if (!affects_acl) return tl::unexpected(affects_acl.error());
-  sources_changed_ = sources_changed_ || *affects_acl;
-  reviews_.configured(listener_policies(config), changed_, net::read_clock());
+  if (*affects_acl) gate_.acl_sources_changed();
+  reviews_.configured(changed_, net::read_clock());
   if (std::ranges::none_of(changed_, [](const std::string& key) { return key.starts_with("exhook."); }))
     return {};
   await_orders(parts_.workers);
@@ -101,7 +117,7 @@ Result<void> AccessWiring::apply_acl_file() {
 
 /// The settings were checked, so this fails only if a file or a resource has just gone.
 void AccessWiring::apply_or_close() {
-  access_.suspend(net::read_clock());
+  gate_.begin_change(net::read_clock());
   const auto applied = apply_acl_file().and_then([this] { return apply_changed(); });
   failure_ = applied ? "" : "the access settings are not applied: " + applied.error().message;
   if (applied) changed_.clear();
@@ -112,10 +128,10 @@ void AccessWiring::apply_or_close() {
 void AccessWiring::take_cluster_settings() {
   node::SharedSettings& settings = parts_.context.control.shared_settings();
   arrived_.merge(settings.take_changed());
-  if (awaits_cluster()) return update_gate();
+  if (gate_.awaits_cluster(net::read_clock())) return update_gate();
   // The other members may have restarted since these were set.
-  const bool catches_up = cluster_ != access_.cluster_id() || !parts_.context.control.ready();
-  cluster_ = access_.cluster_id();
+  const bool catches_up = gate_.has_joined() || !parts_.context.control.ready();
+  gate_.adopt_cluster();
   admin::ConfigValues values;
   for (const std::string& key : std::exchange(arrived_, {})) values.emplace_back(key, settings.value(key));
   const admin::Audit::Acting acting(parts_.context.audit, {});
@@ -125,40 +141,22 @@ void AccessWiring::take_cluster_settings() {
   update_gate();
 }
 
-bool AccessWiring::awaits_cluster() const {
-  return cluster_ != access_.cluster_id() && !access_.has_cluster_tables(net::read_clock());
-}
-
 std::string AccessWiring::refusal() const {
   return failure_.empty() ? parts_.conf.unapplied_access() : failure_;
 }
 
 std::string AccessWiring::not_ready_reason() const {
-  return awaits_cluster() ? "waiting for the cluster's access policy" : refusal();
+  return gate_.awaits_cluster(net::read_clock()) ? "waiting for the cluster's access policy" : refusal();
 }
 
 void AccessWiring::update_gate() {
-  parts_.shell.event([this](node::Control& control) {
-    const Now now = net::read_clock();
-    const std::string why = refusal();
-    control.alarms().set("access_policy", why.empty() ? why : "all clients are refused: " + why, now);
-    if (cluster_ != access_.cluster_id() || parts_.hooks.is_loading()) return access_.suspend(now);
-    if (std::exchange(sources_changed_, false)) {
-      // After the results of the old chain, and before those of the new one.
-      await_orders(parts_.workers);
-      for (net::WorkerThread* worker : parts_.workers) {
-        worker->post([for_all = access_.has_acl_backends()](net::WorkerScope& scope) {
-          scope.worker().broker().authorizing().sources_changed(for_all, scope.now());
-        });
-      }
-      await_orders(parts_.workers);
-    }
-    access_.chain().resume(why, now);
+  parts_.shell.event([this](node::Control&) {
+    gate_.update({refusal(), parts_.hooks.is_loading()}, net::read_clock());
   });
 }
 
 void AccessWiring::follow_join() {
-  if (cluster_ != access_.cluster_id() && !awaits_cluster()) take_cluster_settings();
+  if (gate_.has_joined() && !gate_.awaits_cluster(net::read_clock())) take_cluster_settings();
 }
 
 void AccessWiring::tick(Now now) {
@@ -203,18 +201,16 @@ void AccessWiring::disconnect_all() const {
   }
 }
 
-/// The copy follows a file that was edited after the copy had arrived here.
+/// The copy follows a file whose content has changed since this node last loaded it. A node that merely has
+/// another version of the file does not replace the copy.
 void AccessWiring::publish_acl_copy(Now now) {
   node::SharedSettings& settings = parts_.context.control.shared_settings();
   if (settings.value("acl_file").empty() || !access_.members_without_live_access().empty()) return;
   const auto loaded = parts_.acl.take_copy();
+  if (!loaded || loaded->first != settings.value("acl_file")) return;
+  const bool is_edited = record_loaded_acl(parts_.conf.current().data_dir, loaded->first, loaded->second);
   const std::string_view known = settings.value(config::Saved::acl_copy_key);
-  if (!loaded || loaded->first != settings.value("acl_file") || loaded->second == known) return;
-  std::error_code error;
-  const auto saved = std::filesystem::path(parts_.conf.current().data_dir) / config::Saved::acl_copy_file;
-  if (!known.empty() &&
-      std::filesystem::last_write_time(loaded->first, error) <= last_write_time(saved, error))
-    return;
+  if (loaded->second == known || (!known.empty() && !is_edited)) return;
   parts_.shell.event([&](node::Control&) {
     settings.put(config::Saved::acl_copy_key, loaded->second, {"node", "acl_file", parts_.context.name}, now);
   });

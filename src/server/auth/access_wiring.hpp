@@ -4,7 +4,9 @@
 #include "admin/context/context.hpp"
 #include "admin/dynsec/command_queue.hpp"
 #include "net/loop/worker_thread.hpp"
+#include "net/tls/tls_listener.hpp"
 #include "node/access/access_reviews.hpp"
+#include "node/access/login_gate.hpp"
 #include "server/auth/auth_backends.hpp"
 #include "server/auth/hook_wiring.hpp"
 #include "server/settings/acl_source.hpp"
@@ -12,10 +14,11 @@
 
 namespace meshmq::server {
 
-/// The chain is suspended from before a change until all its parts are in place, so a login meets the old
-/// policy or the new one. Thread rule: the control thread.
+/// It loads files and starts backends, and reports its progress to the LoginGate.
+/// Thread rule: the control thread.
 class AccessWiring final : public admin::AccessControl {
  public:
+  using TlsOf = std::function<std::shared_ptr<net::TlsListener>(std::string_view listener_id)>;
   struct Parts {
     boost::asio::io_context& io;
     ControlShell& shell;
@@ -25,6 +28,7 @@ class AccessWiring final : public admin::AccessControl {
     RuntimeConfig& conf;
     AclSource& acl;
     HookWiring& hooks;
+    TlsOf tls_of;
     Logger log;
   };
   explicit AccessWiring(const Parts& parts);
@@ -36,6 +40,7 @@ class AccessWiring final : public admin::AccessControl {
   void take_cluster_settings();
   /// The same, if the node has joined a cluster whose tables have now arrived.
   void follow_join();
+  void certificates_reloaded() { access_.affected() = {}; }
   void tick(Now now);
 
   std::string not_ready_reason() const override;
@@ -52,8 +57,6 @@ class AccessWiring final : public admin::AccessControl {
   /// Resumes or suspends the chain.
   void update_gate();
   std::string refusal() const;
-  /// The node has joined a cluster, and lacks its settings, users and ACL rules.
-  bool awaits_cluster() const;
   void publish_acl_copy(Now now);
 
   const Parts parts_;
@@ -61,11 +64,10 @@ class AccessWiring final : public admin::AccessControl {
   AuthBackends backends_{parts_.io, parts_.shell, parts_.pool, parts_.context.control, parts_.log};
   admin::dynsec::CommandQueue dynsec_commands_{parts_.context, parts_.log};
   node::AccessReviews& reviews_ = parts_.context.control.reviews();
-  cluster::ClusterId cluster_ = access_.cluster_id();  ///< whose policy applies
-  std::set<std::string> arrived_;                      ///< keys of the cluster's table that are not taken yet
+  node::LoginGate gate_{access_};
+  std::set<std::string> arrived_;  ///< keys of the cluster's table that are not taken yet
   std::set<std::string> changed_;  ///< keys that the backends, hook servers or ACL file lack
   std::string failure_;            ///< why they do
-  bool sources_changed_ = false;   ///< and the workers do not know yet
   TimePoint retry_at_{};
 };
 

@@ -231,6 +231,7 @@ Result<void> ProcessHost::reload(Tls& tls, const std::string& whose) {
   for (const std::string& warning : warnings) log.warning("{}", warning);
   if (reloaded) {
     log.log(LogLevel::notice, "{}: certificates reloaded", whose);
+    on_certificates_reloaded();
   } else {
     log.error("{}: reload failed, keeping the previous certificates: {}", whose, reloaded.error().message);
   }

@@ -57,6 +57,11 @@ class ProcessHost final : public admin::Host {
   /// The port of a running listener; otherwise 0.
   std::uint16_t port_of(std::string_view id) const;
   std::string address_of(std::string_view id) const;
+  /// nullptr: there is no such listener, or it has no TLS.
+  std::shared_ptr<net::TlsListener> tls_of(std::string_view id) {
+    return find(id) != nullptr ? find(id)->tls : nullptr;
+  }
+  std::function<void()> on_certificates_reloaded = [] {};
   /// Reads the certificates whose files look different, and logs it.
   void reload_changed_certificates();
 

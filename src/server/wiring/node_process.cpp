@@ -352,7 +352,9 @@ Result<void> NodeProcess::Impl::start_control() {
   host_.attach(management_);
   context_->configuration = &conf_;
   access_ = std::make_unique<AccessWiring>(
-      AccessWiring::Parts{io_, shell_, pool_, worker_pointers_, *context_, conf_, acl_, hooks_, log_});
+      AccessWiring::Parts{io_, shell_, pool_, worker_pointers_, *context_, conf_, acl_, hooks_,
+                          std::bind_front(&ProcessHost::tls_of, &host_), log_});
+  host_.on_certificates_reloaded = [this] { access_->certificates_reloaded(); };
   context_->access = access_.get();
   context_->backups = &backups_;
   diagnostics_.attach(*context_);

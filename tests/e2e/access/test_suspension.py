@@ -149,6 +149,22 @@ class Logins(BackendTest):
             node.ctl("auth", *command)
             self.assertEqual(ann.wait_closed(), NOT_AUTHORIZED)
 
+    def test_only_the_logins_that_would_fail_now_are_ended(self):
+        configured = {"auth.user.1.username": "ann", "auth.user.1.password": "configured"}
+        node = self.scene.node(settings=ENFORCE | configured).start()
+        node.ctl("clientid", "add", "meter", "own")
+        node.ctl("user", "add", "ann", "stored")
+        meter, stored, kept = (
+            node.client(name, 5, username="ann", password=password)
+            for name, password in (("meter", "own"), ("a", "stored"), ("b", "configured"))
+        )
+        node.ctl("conf", "apply", "auth.protect_usernames=on")
+        self.assertEqual(meter.wait_closed(), NOT_AUTHORIZED)
+        stored.ping()
+        node.ctl("user", "del", "ann")
+        self.assertEqual(stored.wait_closed(), NOT_AUTHORIZED)
+        kept.ping()
+
     def test_a_borrowed_name_becomes_an_account(self):
         node = self.scene.node(settings=ENFORCE | {"auth.protect_usernames": "on"}).start()
         node.ctl("clientid", "add", "meter", "own")
@@ -161,7 +177,7 @@ class Logins(BackendTest):
             self.assertEqual(meter.wait_closed(), NOT_AUTHORIZED)
         ann.ping()
 
-    def test_a_listener_begins_to_require_certificates(self):
+    def test_a_listener_requires_revokes_and_distrusts_certificates(self):
         ca, group = Authority(self.scene.directory / "ca"), "listener.ssl.devices"
         cert, key = ca.issue("server")
         node = self.scene.node(settings=ENFORCE).start()
@@ -182,6 +198,18 @@ class Logins(BackendTest):
         self.assertEqual(other.wait_closed(), NOT_AUTHORIZED)
         node.ctl("auth", "revoke")
         device.ping()
+        stolen = ca.issue("stolen")
+        thief = connect("thief", stolen)
+        node.ctl("conf", "apply", f"{group}.crlfile={ca.revocations()}")
+        node.ctl("auth", "revoke")
+        thief.ping()
+        ca.revocations(stolen[0])
+        node.ctl("listeners", "reload")
+        self.assertEqual(thief.wait_closed(), NOT_AUTHORIZED)
+        device.ping()
+        successor = Authority(self.scene.directory / "successor", "Next CA")
+        node.ctl("conf", "apply", f"{group}.cacertfile={successor.cert}", f"{group}.crlfile={successor.revocations()}")
+        self.assertEqual(device.wait_closed(), NOT_AUTHORIZED)
 
 
 if __name__ == "__main__":

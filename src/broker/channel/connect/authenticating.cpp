@@ -193,6 +193,7 @@ Channel* Authenticating::answered(AdmissionToken token, Admission admission, Now
     channel->auth->clients_turn = false;
     count(admission);
   }
+  if (admission.reason == ReasonCode::success) world_.channels.set_proof(channel->conn, admission.proof);
   if (channel->state == ChannelState::connected) {
     answer_connected(*channel, admission, now);
     return nullptr;

@@ -485,7 +485,6 @@ void Connecting::configure(Session& session, Channel& channel, const mqtt::Conne
   session.clean_start = packet.clean_start;
   session.bridge = packet.bridge;
   session.anonymous = !channel.auth || channel.auth->admission->anonymous;
-  session.password_changed = false;
   session.has_local_rights = has_local_rights(channel);
   session.is_enforced = world_.config.enforces_revocation;
   world_.sessions.set_username(session, packet.username.value_or(""));

@@ -54,6 +54,17 @@ struct AdmissionRequest {
   bool uncached = false;           ///< the node's cached ACL rules do not count
 };
 
+/// What a login has proved. A connection keeps this instead of its password, so that the login can be judged
+/// again (node::LoginJudge).
+struct LoginProof {
+  /// Fingerprints of the built-in passwords, one of which it has matched; 0: none of that kind.
+  std::uint32_t of_client_id = 0;
+  std::uint32_t of_username = 0;
+  std::uint32_t key_epoch = 0;  ///< of the backend that accepted it
+
+  friend bool operator==(const LoginProof&, const LoginProof&) = default;
+};
+
 struct Admission {
   /// success; or continue_authentication: `data` goes to the client, and its reply to
   /// AdmissionPort::ask_more(). Anything else is a refusal.
@@ -66,6 +77,7 @@ struct Admission {
   std::shared_ptr<const Rights> rights{};
   /// A refusal that may also mean a wrong setting, such as HTTP 404.
   bool is_ambiguous = false;
+  LoginProof proof{};
 };
 
 /// Selects the clients for which backends must be queried again.

@@ -2,9 +2,15 @@
 // The client's end of a connection.
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 namespace meshmq::broker {
+
+/// A client's certificate or pre-shared key, which only the shell can read.
+struct TlsCredential {
+  virtual ~TlsCredential() = default;
+};
 
 /// What the shell knows about a client before CONNECT, from the socket, a proxy or the client's certificate.
 /// Empty: unknown.
@@ -17,10 +23,10 @@ struct Peer {
   std::string certificate = {};     ///< DER in Base64, only if a backend needs it
   std::uint16_t zone = 0;           ///< of the listener; see Config::zone()
   std::uint16_t listener_port = 0;  ///< 0: none
-  bool has_tls_credential = false;  ///< a certificate or a pre-shared key
+  std::shared_ptr<const TlsCredential> tls_credential = {};
 
   bool identified() const {
-    return has_tls_credential || !username.empty() || !clientid.empty() || !cn.empty() || !dn.empty() ||
+    return tls_credential || !username.empty() || !clientid.empty() || !cn.empty() || !dn.empty() ||
            !certificate.empty();
   }
 };

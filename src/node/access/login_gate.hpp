@@ -1,0 +1,42 @@
+#pragma once
+// Keeps logins out while the node's access policy is incomplete.
+
+#include <string>
+
+#include "node/access/access_admin.hpp"
+
+namespace meshmq::node {
+
+/// A change of the policy has several parts, such as a removed backend and the hook server that replaces it.
+/// Logins wait from begin_change() until update() reports that all parts are in place, so each meets either
+/// the old policy or the new one. They also wait from a join until the cluster's policy has been adopted.
+/// Thread rule: one owner.
+class LoginGate {
+ public:
+  /// What the shell has achieved with files and backends.
+  struct Progress {
+    std::string refusal{};    ///< why the policy cannot be applied; empty if it can
+    bool is_loading = false;  ///< a part of it is still starting
+  };
+
+  explicit LoginGate(AccessAdmin& access) : access_(access) {}
+
+  void begin_change(Now now) { access_.suspend(now); }
+  /// Connected clients need new rights when the gate opens.
+  void acl_sources_changed() { sources_changed_ = true; }
+  /// Lets logins pass, wait or fail.
+  void update(const Progress& progress, Now now);
+
+  /// The node has joined a cluster, and still applies its former policy.
+  bool has_joined() const { return cluster_ != access_.cluster_id(); }
+  /// The settings, users and ACL rules of that cluster have not arrived yet.
+  bool awaits_cluster(Now now) const { return has_joined() && !access_.has_cluster_tables(now); }
+  void adopt_cluster() { cluster_ = access_.cluster_id(); }
+
+ private:
+  AccessAdmin& access_;
+  cluster::ClusterId cluster_ = access_.cluster_id();  ///< whose policy applies
+  bool sources_changed_ = false;
+};
+
+}  // namespace meshmq::node
