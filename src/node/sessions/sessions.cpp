@@ -20,6 +20,7 @@ Sessions::Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& 
   moves_.directory().on_change = [this](std::string_view client_id) {
     shutdown_snapshots_.changed(client_id);
   };
+  bindings_.is_in_sync = [this] { return cluster_.is_in_sync(); };
   moves_.on_kick = [this](const std::string& client_id) {
     tell_workers(ports_, config_.workers, Query{QueryId(), QueryKind::kick, client_id});
   };
@@ -34,12 +35,26 @@ bool Sessions::kick_elsewhere(const std::string& client_id) {
   return true;
 }
 
+void Sessions::follow_join(Now now) {
+  const cluster::Membership& membership = cluster_.membership();
+  const std::optional<cluster::ClusterId> former = std::exchange(cluster_id_, membership.id());
+  if (former && former != membership.id() && !membership.alone() && config_.broker.bind_sessions)
+    bindings_.joined(now);
+}
+
+void Sessions::handle(SessionClaim& m, Now now) {
+  if (!bindings_.is_unchecked(m.client_id, now)) return moves_.handle(m, now);
+  to_home(m.client_id, ClaimRefused{m.token, broker::ClaimFailure::unknown_user});
+}
+
 void Sessions::handle(SessionRegistered& m, Now now) {
   moves_.handle(m, now);
+  bindings_.postpone_clean_start(m.client_id);
   if (m.waits) connacks_.wait({m.worker, m.token, moves_.key_of(m.client_id)}, config_.connack_wait, now);
 }
 
 void Sessions::peer(const PeerEvent& event, Now now) {
+  follow_join(now);
   if (!std::holds_alternative<PeerWent>(event.what)) return;
   bindings_.peer_down(event.node);
   preparation_.peer_down(event.node);

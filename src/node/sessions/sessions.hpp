@@ -51,6 +51,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   template <class Moving>
   requires requires(SessionMoves& moves, Moving& m, Now now) { moves.handle(m, now); }
   void handle(Moving& m, Now now) { moves_.handle(m, now); }
+  void handle(SessionClaim& m, Now now);
   void handle(SessionRegistered& m, Now now);
   void handle(SessionUnclaimed& m, Now now) {
     bindings_.cancel(m);
@@ -65,18 +66,19 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   void frame(const std::string& node, std::string_view bytes, Now now) override;
   void peer(const PeerEvent& event, Now now) override;
   void tick(Now now) override {
-    const cluster::Membership& membership = cluster_.membership();
-    const bool has_joined =
-        std::exchange(cluster_id_, membership.id()) != membership.id() && !membership.alone();
-    if (has_joined && config_.broker.bind_sessions) bindings_.joined(now);
+    follow_join(now);
     bindings_.tick(now);
     moves_.tick(now);
     links_.tick(now);
   }
-  void write_rows(Now) override { moves_.end_of_turn(); }
+  void write_rows(Now now) override {
+    follow_join(now);
+    moves_.end_of_turn();
+  }
   bool answer_waiting(Now now) override;
 
  private:
+  void follow_join(Now now);
   bool is_gated(std::string_view frame) const;
 
   // --- SessionMovesPorts
@@ -146,7 +148,8 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   ShutdownSnapshots shutdown_snapshots_;
   PeerGate<Client> connacks_;
   BindingChecks bindings_;
-  cluster::ClusterId cluster_id_ = cluster_.membership().id();
+  std::optional<cluster::ClusterId>
+      cluster_id_;  ///< not set at first, because the cluster is constructed later
   MovePreparation preparation_{*this};
   DedupLinks links_{config_, cluster_};
   MoveGate gate_{cluster_, flush_barriers_};

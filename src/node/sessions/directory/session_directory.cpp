@@ -45,6 +45,14 @@ void SessionDirectory::restore(const std::string& client_id, const ClientRow& ro
   publish(key_of(client_id), {.stamp = row.stamp, .void_before = row.void_before, .client_id = client_id});
 }
 
+std::uint64_t SessionDirectory::exchange_void_before(std::string_view client_id, std::uint64_t time) {
+  auto session = own(client_id);
+  if (!session) return 0;
+  const std::uint64_t former = std::exchange(session->void_before, time);
+  if (former != time) publish(key_of(client_id), *session);
+  return former;
+}
+
 void SessionDirectory::republish(std::string_view client_id) {
   context_.ports.withdraw_row(key_of(client_id));
   context_.ports.publish_row(key_of(client_id), row_of(client_id));

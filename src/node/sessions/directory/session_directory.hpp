@@ -53,6 +53,8 @@ class SessionDirectory {
   void restore(const std::string& client_id, const ClientRow& row);
   /// Registers a session that was promoted from a replica, and returns its timestamp.
   RowStamp register_promoted(const std::string& client_id, const ClientRow& row);
+  /// Replaces the time before which this node's row voids other sessions, and returns the former one.
+  std::uint64_t exchange_void_before(std::string_view client_id, std::uint64_t time);
   /// Makes the other nodes look at the row again.
   void republish(std::string_view client_id);
   /// Includes tombstones.

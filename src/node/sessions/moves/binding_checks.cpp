@@ -32,13 +32,33 @@ void BindingChecks::handle(BoundClaim& m, Now now) {
 void BindingChecks::joined(Now now) {
   moves_.directory().own_sessions().for_each(
       [this](const OwnSession& own) { brought_.try_emplace(own.client_id); });
+  for (const auto& [client_id, state] : brought_) postpone_clean_start(client_id);
+  joined_at_ = now.mono;
   forget_at_ = now.mono + directory_sync_wait;
+}
+
+void BindingChecks::postpone_clean_start(const std::string& client_id) {
+  const auto it = brought_.find(client_id);
+  if (it == brought_.end()) return;
+  it->second.void_before =
+      std::max(it->second.void_before, moves_.directory().exchange_void_before(client_id, 0));
+}
+
+bool BindingChecks::is_unchecked(const std::string& client_id, Now now) {
+  if (!brought_.contains(client_id)) return false;
+  if (moves_.has_session(client_id) && !moves_.is_leaving(client_id)) {
+    if (moves_.directory().table().is_contested(moves_.key_of(client_id))) return true;
+    const bool knows_all = is_in_sync() && ports_.everybody_runs() && !ports_.rows_are_missing();
+    if (!knows_all) return now.mono < joined_at_ + directory_sync_wait;
+  }
+  brought_.erase(client_id);
+  return false;
 }
 
 bool BindingChecks::may_merge(const std::string& client_id, Now now) {
   const auto brought = brought_.find(client_id);
   if (brought == brought_.end()) return true;
-  if (std::exchange(brought->second, true)) return false;
+  if (std::exchange(brought->second.is_being_checked, true)) return false;
   const auto it = add({{WorkerIndex(0), 0, client_id, false}, {}}, now);
   it->second.is_for_merge = it->second.awaits_reply = true;
   ports_.to_home(client_id, CheckBinding{client_id, {}, {}, it->first});
@@ -48,9 +68,12 @@ bool BindingChecks::may_merge(const std::string& client_id, Now now) {
 void BindingChecks::end_merge_check(Checks::iterator it, std::optional<broker::ClaimFailure> failure) {
   const BoundClaim request = std::move(checks_.extract(it).mapped().request);
   const std::string& client_id = request.claim.client_id;
-  brought_[client_id] = false;
+  const auto brought = brought_.find(client_id);
+  if (brought == brought_.end()) return;
+  brought->second.is_being_checked = false;
   if (failure == broker::ClaimFailure::unknown_user) return;  // Merges asks again
-  brought_.erase(client_id);
+  if (!failure) moves_.directory().exchange_void_before(client_id, brought->second.void_before);
+  brought_.erase(brought);
   if (!failure || moves_.is_leaving(client_id)) return;
   log_.warning(
       "Ended the session that client '{}' with user name '{}' began before this node joined: the "
@@ -132,7 +155,7 @@ bool BindingChecks::frame(const std::string& node, std::string_view bytes, Now n
 void BindingChecks::handle(const BindingChecked& m, Now now) {
   // Only the directory can tell a session that has ended from one that has not reached its worker yet.
   const bool has_ended = m.binding == Binding::unsettled && !moves_.has_session(m.client_id);
-  const Binding binding = has_ended ? Binding::no_session : m.binding;
+  Binding binding = has_ended ? Binding::no_session : m.binding;
   if (const auto it = checks_.find(m.request);
       m.node.empty() && it != checks_.end() && it->second.is_for_merge) {
     if (binding == Binding::unsettled) return refuse(it, broker::ClaimFailure::unknown_user);
@@ -140,6 +163,7 @@ void BindingChecks::handle(const BindingChecked& m, Now now) {
     it->second.awaits_reply = false;
     return advance(it, now);
   }
+  if (is_unchecked(m.client_id, now)) binding = Binding::unsettled;
   if (m.node.empty()) return replied(m.node, m.request, binding, now);
   std::string reply;
   ByteWriter w(reply);

@@ -26,6 +26,11 @@ class BindingChecks {
 
   /// This node has joined a cluster.
   void joined(Now now);
+  std::function<bool()> is_in_sync = [] { return true; };
+  /// The session came with this node, and the cluster may have one of another user. No client may claim it.
+  bool is_unchecked(const std::string& client_id, Now now);
+  /// The clean start of such a session voids others only after its check.
+  void postpone_clean_start(const std::string& client_id);
   void handle(BoundClaim& m, Now now);
   void handle(const BindingChecked& m, Now now);
   void cancel(const SessionUnclaimed& m);
@@ -44,6 +49,11 @@ class BindingChecks {
     Holder asked{};
     std::set<Holder> without_session{};
     bool is_for_merge = false;  ///< no client waits, and this node's session supplies the user name
+  };
+  /// A session that this node had when it joined.
+  struct Brought {
+    bool is_being_checked = false;
+    std::uint64_t void_before = 0;
   };
   /// By request number, and so in the order of arrival.
   using Checks = std::map<std::uint64_t, Check>;
@@ -65,8 +75,8 @@ class BindingChecks {
   SessionMoves& moves_;
   const Logger log_;
   Checks checks_;
-  /// The client IDs that this node has brought to the cluster, and whether their check is running.
-  std::map<std::string, bool> brought_;
+  std::map<std::string, Brought> brought_;  ///< by client ID
+  TimePoint joined_at_{};
   TimePoint forget_at_{};
   std::map<std::pair<WorkerIndex, Token>, std::uint64_t> numbers_;
   std::uint64_t last_number_ = 0;

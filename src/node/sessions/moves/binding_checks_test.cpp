@@ -95,6 +95,16 @@ TEST_F(BindingChecksTest, AnIdThatDidNotFailOverIsFree) {
   EXPECT_EQ(after(Duration(100)), Events{"accepted"});
 }
 
+TEST_F(BindingChecksTest, ASessionFromOutsideVoidsNothingWhileAMemberIsDown) {
+  down = "b@h";
+  moves.directory().register_session("y", {9, 1}, /*clean_start=*/true);
+  checks.joined(now);
+  EXPECT_EQ(moves.directory().void_before("y"), 0U);
+  EXPECT_TRUE(checks.is_unchecked("y", now));
+  down.clear();
+  EXPECT_FALSE(checks.is_unchecked("y", now));
+}
+
 TEST_F(BindingChecksTest, AClientThatHasLeftClaimsNothing) {
   checks.cancel({WorkerIndex(0), 1});
   EXPECT_EQ(reply("b@h", Binding::same_user), Events{});
