@@ -81,8 +81,6 @@ struct ReviewScope {
 struct ListenerPolicy {
   std::uint16_t zone = 0;
   bool requires_certificate = false;
-  /// Why its current files reject the credential, as a literal; empty if they do not.
-  std::function<std::string_view(const TlsCredential&)> tls_denial{};
 };
 
 /// Unless there is a `candidate`, suspended subscriptions that are allowed again resume.
@@ -100,7 +98,9 @@ struct ReviewOptions {
   std::map<std::string, DeniedLogin, std::less<>> denied_logins{};  ///< by client ID
   /// Backends may now decide otherwise on the logins up to this time.
   std::optional<TimePoint> logins_changed_at{};
-  std::map<std::uint16_t, ListenerPolicy> listeners{};  ///< by port
+  std::map<std::uint16_t, ListenerPolicy> listeners{};  ///< by current or former port
+  /// Why the current files of its listener reject a credential, as a literal; empty if they do not.
+  std::function<std::string_view(const TlsCredential&)> tls_denial{};
 };
 
 }  // namespace meshmq::broker

@@ -33,10 +33,12 @@ std::string accepting_backend(const Channel& channel) {
                                                                    : "";
 }
 
-std::string_view listener_denial(const ListenerPolicy& listener, const Channel& channel) {
-  if (!channel.peer || !channel.peer->tls_credential)
-    return listener.requires_certificate ? "it has no certificate, and its listener requires one" : "";
-  return listener.tls_denial ? listener.tls_denial(*channel.peer->tls_credential) : "";
+std::string_view listener_denial(const ReviewOptions& options, const Channel& channel) {
+  if (channel.peer && channel.peer->tls_credential)
+    return options.tls_denial ? options.tls_denial(*channel.peer->tls_credential) : "";
+  const auto listener = options.listeners.find(channel.listener_port);
+  const bool needs_one = listener != options.listeners.end() && listener->second.requires_certificate;
+  return needs_one ? "it has no certificate, and its listener requires one" : "";
 }
 
 }  // namespace
@@ -115,6 +117,10 @@ bool AccessReview::visit(Budget& budget, Now now) {
     findings_.unchecked += session->subscription_count();
     return true;
   }
+  // A backend's rules for this client have changed. Until it returns, its session queues as after a restart.
+  if (options_.suspends && !options_.scope.all && !session->online && !session->has_local_rights &&
+      session->view)
+    session->view->filter.reset();
   if (!world_.checks->advance(*session, check_, budget, now)) return false;
   findings_.add({.subscriptions = check_.denied,
                  .unchecked = check_.unchecked,
@@ -156,11 +162,7 @@ std::string_view AccessReview::login_denial(const Channel& channel) const {
   if (const std::string_view denial = candidate_denial(channel); !denial.empty()) return denial;
   const Session& session = *channel.session;
   const Config& zone = zone_for(channel);
-  const auto listener = options_.listeners.find(channel.listener_port);
-  if (listener != options_.listeners.end()) {
-    if (const std::string_view denial = listener_denial(listener->second, channel); !denial.empty())
-      return denial;
-  }
+  if (const std::string_view denial = listener_denial(options_, channel); !denial.empty()) return denial;
   const auto judged = options_.denied_logins.find(session.client_id.view());
   if (judged != options_.denied_logins.end() && judged->second.proof == world_.channels.proof(channel.conn))
     return judged->second.why;

@@ -153,6 +153,13 @@ int Context::verify(const std::vector<X509Ptr>& chain) const {
     X509_STORE_CTX_set_flags(check, X509_V_FLAG_NO_CHECK_TIME);
     X509_STORE_CTX_set_depth(check, options_.depth);
     result = X509_verify_cert(check) == 1 ? X509_V_OK : X509_STORE_CTX_get_error(check);
+    // Without its issuer, a certificate can still be found in a revocation list.
+    STACK_OF(X509_CRL)* lists = X509_STORE_CTX_get1_crls(check, X509_get_issuer_name(chain.front().get()));
+    for (int i = 0; result != X509_V_OK && i < sk_X509_CRL_num(lists); ++i) {
+      if (X509_CRL_get0_by_cert(sk_X509_CRL_value(lists, i), nullptr, chain.front().get()) == 1)
+        result = X509_V_ERR_CERT_REVOKED;
+    }
+    sk_X509_CRL_pop_free(lists, X509_CRL_free);
   }
   X509_STORE_CTX_free(check);
   sk_X509_free(untrusted);

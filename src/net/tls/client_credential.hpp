@@ -25,9 +25,9 @@ class ClientCredential final : public broker::TlsCredential {
     }
   }
 
-  /// Why `current` would refuse the client; empty if it would not, or if that is unknown.
+  /// Why `current` would refuse the client; empty if it would not, is another listener's, or cannot tell.
   std::string_view denial(const std::shared_ptr<const tls::Context>& current) const {
-    if (current == accepted_by_) return {};
+    if (current == accepted_by_ || current->options().setting != accepted_by_->options().setting) return {};
     if (chain_.empty())
       return current->has_same_psk(psk_identity_, *accepted_by_)
                  ? ""
@@ -35,6 +35,7 @@ class ClientCredential final : public broker::TlsCredential {
     const int result = current->verify(chain_);
     if (result == X509_V_OK && current->options().verify_peer) accepted_by_ = current;
     if (result == X509_V_ERR_CERT_REVOKED) return "its certificate is revoked";
+    if (result == X509_V_ERR_UNABLE_TO_GET_CRL) return {};
     // A session ticket omits the client's intermediate certificates, so neither context can verify it.
     if (result == X509_V_OK || accepted_by_->verify(chain_) != X509_V_OK) return {};
     return "its listener no longer trusts its certificate";

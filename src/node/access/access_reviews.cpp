@@ -63,7 +63,7 @@ void AccessReviews::start(Now now) {
   // The workers get all changes so far first.
   access_.write_rows(now);
   broker::ReviewOptions& options = reviews_.front().options;
-  options.listeners = listeners();
+  describe_listeners(options);
   // Without a cache, passwords may be valid only once.
   if (access_.config().auth_cache.ttl != Duration()) options.logins_changed_at = logins_changed_at_;
   started_at_ = now.mono;

@@ -17,14 +17,14 @@ namespace meshmq::node {
 class AccessReviews final : public ControlPart {
  public:
   using Done = std::function<void(const broker::AccessFindings&)>;
-  using Listeners = std::map<std::uint16_t, broker::ListenerPolicy>;
 
   /// Until the node `is_ready`, its tables may be incomplete.
   AccessReviews(AccessAdmin& access, ControlPorts& ports, Jobs& jobs, std::function<bool()> is_ready,
                 Logger log)
       : access_(access), ports_(ports), jobs_(jobs), is_ready_(std::move(is_ready)), log_(log) {}
 
-  std::function<Listeners()> listeners = [] { return Listeners(); };
+  /// Sets `listeners` and `tls_denial`.
+  std::function<void(broker::ReviewOptions&)> describe_listeners = [](broker::ReviewOptions&) {};
 
   /// Call it whenever the chain has been configured; automatic reviews begin with the first call. `changed`
   /// are the keys with new values.

@@ -32,21 +32,6 @@ std::string policy_unknown_to_0_3(const node::SharedSettings& shared) {
   return obstacles.empty() ? std::string() : obstacles.front() + "; upgrade the joining node first";
 }
 
-/// A connection knows only the port of its listener, so listeners that share one are left out.
-node::AccessReviews::Listeners listener_policies(const config::Config& config,
-                                                 const AccessWiring::TlsOf& tls_of) {
-  node::AccessReviews::Listeners policies;
-  for (const config::Listener& listener : config.listeners) {
-    if (std::ranges::count(config.listeners, listener.port, &config::Listener::port) != 1) continue;
-    policies[listener.port] = {listener.zone_index, listener.port != 0 && listener.has_tls() &&
-                                                        listener.tls.verify_peer &&
-                                                        listener.tls.fail_if_no_peer_cert};
-    if (const auto tls = tls_of(listener_id(listener)); tls && listener.port != 0)
-      policies[listener.port].tls_denial = std::bind_front(&net::TlsListener::denial, tls);
-  }
-  return policies;
-}
-
 /// Stores hashes of the file's path and content. True: the last call had the same path, and other content.
 bool record_loaded_acl(const std::filesystem::path& data_dir, std::string_view path,
                        std::string_view content) {
@@ -63,7 +48,7 @@ bool record_loaded_acl(const std::filesystem::path& data_dir, std::string_view p
 AccessWiring::AccessWiring(const Parts& parts) : parts_(parts) {
   node::Control& control = parts_.context.control;
   control.refuse_older_nodes([&control] { return policy_unknown_to_0_3(control.shared_settings()); });
-  reviews_.listeners = [this] { return listener_policies(parts_.conf.current(), parts_.tls_of); };
+  reviews_.describe_listeners = std::bind_front(&AccessWiring::describe_listeners, this);
   parts_.hooks.attach(parts_.context);
   parts_.hooks.on_loaded = [this] {
     if (backends_.replace_hooks(parts_.hooks.make_backend())) gate_.acl_sources_changed();
@@ -99,11 +84,34 @@ Result<void> AccessWiring::apply_changed() {
   const auto affects_acl = backends_.configure(config, changed_);
   if (!affects_acl) return tl::unexpected(affects_acl.error());
   if (*affects_acl) gate_.acl_sources_changed();
+  for (const config::Listener& listener : config.listeners) {
+    const bool is_shared = std::ranges::count(config.listeners, listener.port, &config::Listener::port) != 1;
+    listener_of_port_[listener.port] = is_shared ? "" : listener_id(listener);
+  }
   reviews_.configured(changed_, net::read_clock());
   if (std::ranges::none_of(changed_, [](const std::string& key) { return key.starts_with("exhook."); }))
     return {};
   await_orders(parts_.workers);
   return parts_.hooks.configure(config, changed_);
+}
+
+void AccessWiring::describe_listeners(broker::ReviewOptions& options) const {
+  std::vector<std::shared_ptr<net::TlsListener>> with_tls;
+  for (const config::Listener& listener : parts_.conf.current().listeners) {
+    const bool requires_certificate =
+        listener.has_tls() && listener.tls.verify_peer && listener.tls.fail_if_no_peer_cert;
+    for (const auto& [port, id] : listener_of_port_) {
+      if (id == listener_id(listener))
+        options.listeners[port] = {listener.zone_index, port != 0 && requires_certificate};
+    }
+    if (auto tls = parts_.tls_of(listener_id(listener))) with_tls.push_back(std::move(tls));
+  }
+  options.tls_denial = [with_tls](const broker::TlsCredential& credential) {
+    for (const auto& tls : with_tls) {
+      if (const std::string_view why = tls->denial(credential); !why.empty()) return why;
+    }
+    return std::string_view();
+  };
 }
 
 Result<void> AccessWiring::apply_acl_file() {

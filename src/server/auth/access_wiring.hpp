@@ -51,6 +51,7 @@ class AccessWiring final : public admin::AccessControl {
 
  private:
   Result<void> apply_changed();
+  void describe_listeners(broker::ReviewOptions& options) const;
   Result<void> apply_acl_file();
   void apply_or_close();
   void disconnect_all() const;
@@ -69,6 +70,8 @@ class AccessWiring final : public admin::AccessControl {
   std::set<std::string> changed_;  ///< keys that the backends, hook servers or ACL file lack
   std::string failure_;            ///< why they do
   TimePoint retry_at_{};
+  /// A connection knows only the port on which it came, so former ports stay. Empty: listeners share it.
+  std::map<std::uint16_t, std::string> listener_of_port_;
 };
 
 }  // namespace meshmq::server

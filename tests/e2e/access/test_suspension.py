@@ -203,6 +203,7 @@ class Logins(BackendTest):
         node.ctl("conf", "apply", f"{group}.crlfile={ca.revocations()}")
         node.ctl("auth", "revoke")
         thief.ping()
+        node.ctl("conf", "apply", f"{group}={node.address}:8886")
         ca.revocations(stolen[0])
         node.ctl("listeners", "reload")
         self.assertEqual(thief.wait_closed(), NOT_AUTHORIZED)
