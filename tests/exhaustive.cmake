@@ -6,6 +6,7 @@ set(exhaustive
     # Every kind of answer, mistake and value, for every destination
     sink_outcomes sink_recovery sink_mistakes sink_mistakes_sql sink_values sink_limits sink_servers_bridge
     sink_servers_http sink_servers_mongodb sink_servers_sql sink_servers_streams
+    sink_examples sink_refusals sink_switchover_databases dashboard_blocking
     # Inventories of keys, secrets, alerts, remedies and file encodings
     security_keys security_keys_backends security_keys_cluster security_keys_logins secrets access_settings alerts
     remedies saved_as input_checks doctor_alarms doctor_mistakes

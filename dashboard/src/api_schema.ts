@@ -972,6 +972,19 @@ export interface components {
             deliveries: number;
             dead_reason: string;
         };
+        V5BlockingRecord: {
+            id: string;
+            clientid: string;
+            timestamp: number;
+            attempts: number;
+            error?: string;
+            record?: unknown;
+        };
+        V5BlockingRecords: {
+            count: number;
+            records: components["schemas"]["V5BlockingRecord"][];
+            unanswered: string[];
+        };
         V5Queue: {
             name?: string;
             topic_filter?: string;

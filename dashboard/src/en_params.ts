@@ -101,6 +101,7 @@ export const enParams = {
   "param.username": "Username",
   "param.verify": "Verify the certificate",
   "param.verify_name": "Verify the host name",
+  "param.wait_replicas": "Confirming replicas",
   "param.write_concern": "Write concern",
   "param.write_syntax": "Line protocol",
 };

@@ -15,6 +15,12 @@ export const enQueues = {
   "queues.max_shard_message_bytes": "Maximum size",
   "queues.overflow": "When full",
   "queues.dead_letter_overflow": "When the dead letters are full",
+  "blocking.title": "Blocking records",
+  "blocking.help": "Failing records that hold up their keys: {n}.",
+  "blocking.retry": "Retry now",
+  "blocking.skip": "Skip",
+  "blocking.skipHelp":
+    "The record becomes a dead letter, or goes to its fallback. The later records of its key are then written.",
   "parked.title": "Parked keys",
   "parked.help": "{n} messages of {keys} keys wait on disk while other keys pass.",
   "parked.key": "Client ID or topic",

@@ -103,6 +103,7 @@ export type Rule = Narrow<"Rule", { actions: RuleAction[] }>;
 type SinkState = "connected" | "connecting" | "failing" | "stopped" | "standby" | "undefined";
 export type SinkNode = Narrow<"SinkNode", { state: SinkState }>;
 export type Sink = Narrow<"Sink", { state: SinkState; nodes: SinkNode[] }>;
+export type BlockingRecord = Narrow<"V5BlockingRecord", { record: unknown }>;
 export type SinkDeadLetter = Narrow<"SinkDeadLetter", { record: unknown }>;
 export type SinkFigures = Omit<SinkNode, "node" | "lanes">;
 

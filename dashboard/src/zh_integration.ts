@@ -128,6 +128,7 @@ export const zhIntegration: Record<string, string> = {
   "The database number.": "数据库编号。",
   "The name of the master that the Sentinels monitor.": "哨兵监控的主节点名称。",
   "The password of the Sentinels.": "哨兵的密码。",
+  "How many replicas must confirm a write.": "必须确认写入的副本数。",
   "The command. It is split at spaces before its placeholders are filled in.":
     "要执行的命令。先按空格拆分，再填入占位符。",
   "The command as a list of templates, instead of cmd.": "以模板列表表示的命令，代替 cmd。",

@@ -101,6 +101,7 @@ export const zhParams = {
   "param.username": "用户名",
   "param.verify": "验证证书",
   "param.verify_name": "验证主机名",
+  "param.wait_replicas": "确认副本数",
   "param.write_concern": "写关注",
   "param.write_syntax": "行协议",
 };

@@ -135,7 +135,16 @@ class Parking final : public Scenario {
     const std::shared_ptr<Process> process = launch(configs_.at(name), ++starts_);
     sinks_[name].on_write = [this, weak = std::weak_ptr(process)](node::SinkWriteId id,
                                                                   const node::SinkWrite& batch) {
-      scheduler.after(static_cast<Micros>(random_.below(5000)), [this, weak, id, batch] {
+      const auto time = static_cast<Micros>(random_.below(5000));
+      const bool detaches = batch.may_detach && random_.percent(20);
+      if (detaches)
+        scheduler.after(time, [weak, id, size = batch.records.size()] {
+          if (const auto alive = weak.lock())
+            alive->with_control([id, size](node::Control& control, Now now) {
+              control.integration().written(id, {.running = std::vector(size, true)}, now);
+            });
+        });
+      scheduler.after(detaches ? time + 50_ms : time, [this, weak, id, batch] {
         if (const auto alive = weak.lock())
           alive->with_control([id, result = write(batch)](node::Control& control, Now now) {
             control.integration().written(id, result, now);

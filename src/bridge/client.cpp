@@ -164,6 +164,19 @@ void Client::handle_connack(const mqtt::Connack& connack, Now now) {
   sender_.connected(limits_of(settings_, connack), session_present);
   receiver_.connected(connack.session_present);
   subscribe();
+  warn_of_lost_retain_flag();
+}
+
+/// An MQTT 3 broker clears the flag on live messages, unless it knows that the subscriber is a bridge.
+void Client::warn_of_lost_retain_flag() {
+  const auto is_published = [](const rule::BridgeTopic& one) { return one.source.empty(); };
+  if (settings_.version == mqtt::Version::v5 || bridge_bit_ ||
+      std::ranges::none_of(settings_.subscriptions, is_published) || std::exchange(warned_of_retain_, true))
+    return;
+  log_.warning(
+      "bridge {}: received messages lose their retain flag, so retained messages here become outdated; set "
+      "proto_ver = mqttv5, or bridge_mode = true if the remote broker supports it",
+      name_);
 }
 
 void Client::handle_refusal(const mqtt::Connack& connack) {

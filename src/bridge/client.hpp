@@ -74,6 +74,7 @@ class Client {
   void handle_suback(const mqtt::Suback& suback, Now now);
   void handle_disconnect(const mqtt::Disconnect& disconnect);
   void subscribe();
+  void warn_of_lost_retain_flag();
   void subscribe_to(std::size_t index);
 
   void excuse_silence(Now now);
@@ -105,6 +106,7 @@ class Client {
   std::optional<TimePoint> ping_sent_;
   unsigned ack_timeouts_ = 0;  ///< in a row
   bool warned_of_topic_ = false;
+  bool warned_of_retain_ = false;
   std::map<std::size_t, std::string> refused_;  ///< why, by the index of the subscription
   std::optional<TimePoint> resubscribe_at_;
 

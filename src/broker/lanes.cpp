@@ -124,14 +124,18 @@ LaneReader Lanes::reader_of(Session& session) const {
   return {world_, session, {key_of_, window_max}};
 }
 
-LentRecords Lanes::take(std::string_view lane, PageSize size, bool retries, Now now) {
+LentRecords Lanes::take(std::string_view lane, PageSize size, bool retries, Now now,
+                        const std::set<std::uint64_t>& except) {
   Session* session = world_.sessions.find(lane);
   if (session == nullptr) return {};
   const LaneReader reader = reader_of(*session);
   if (reader.is_frozen() || session->inflight.size() <= reader.parked_in_window())
     return take_more(lane, size, retries, now);
+  std::vector<mqtt::MessagePtr> records = in_flight(lane);
+  std::erase_if(records, [&](const mqtt::MessagePtr& record) { return except.contains(record->id()); });
+  if (records.size() <= reader.parked_in_window()) return take_more(lane, size, retries, now);
   resume_all(lane);
-  return {in_flight(lane)};
+  return {std::move(records)};
 }
 
 LentRecords Lanes::take_more(std::string_view lane, PageSize size, bool retries, Now now) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -67,8 +68,10 @@ class Lanes {
 
   /// The records that were taken and are not finished, oldest first.
   std::vector<mqtt::MessagePtr> in_flight(std::string_view lane) const;
-  /// For a reader that has no records: those still in flight or, if there are none, as take_more().
-  LentRecords take(std::string_view lane, PageSize size, bool retries, Now now);
+  /// For a reader that has no records: those still in flight or, if there are none, as take_more(). Those
+  /// with an ID in `except` do not count.
+  LentRecords take(std::string_view lane, PageSize size, bool retries, Now now,
+                   const std::set<std::uint64_t>& except = {});
   /// Adds the next records to those in flight. `retries`: also of parked keys whose delay has ended.
   LentRecords take_more(std::string_view lane, PageSize size, bool retries, Now now);
   void park(std::string_view lane, std::span<const ParkRequest> requests, Now now);

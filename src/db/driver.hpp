@@ -69,7 +69,7 @@ inline constexpr std::string_view bson_true = "\xFFtrue";
 ///   MongoDB                    collection, the document as JSON, the default for its _id
 struct Write {
   /// See rule::Outcome.
-  enum class State : std::uint8_t { pending, written, rejected, overloaded, unavailable };
+  enum class State : std::uint8_t { pending, written, rejected, overloaded, unavailable, failed };
 
   std::string_view statement{};
   std::span<const std::optional<std::string_view>> values{};
@@ -93,6 +93,8 @@ inline constexpr Errc read_only = Errc::already_exists;
 
 /// The error of a write in which some row needs what is locked or down. The connection can still be used.
 inline constexpr Errc partly_down = Errc::not_found;
+/// The same for a write that exceeds a limit of the server. Fewer rows, or another server, may succeed.
+inline constexpr Errc server_limit = Errc::io;
 
 /// A TCP connection, with TLS if the options ask for it.
 class Stream {
@@ -172,12 +174,16 @@ class Connection {
     auto done = network_.awaiting(options_.timeout, std::bind_front(&Connection::keep_waiting, this),
                                   [&] { return write_rows(rows); });
     if (!done && done.error().code == read_only) {
-      network_.hints().first = next_server_;
+      if (skipped_servers_ == 0) network_.hints().first = (server_index_ + 1) % options_.servers.size();
       done.error().code = options_.servers.size() > 1 ? Errc::unreachable : Errc::refused;
     }
     if (!done && is_overdue()) done.error().code = Errc::timed_out;
     return done;
   }
+  /// Before open(): begins this many servers further down the list.
+  void skip_servers(std::size_t count) { skipped_servers_ = count; }
+  /// Later connections begin with the server of this one.
+  void prefer_server() { network_.hints().first = server_index_; }
   /// After a deadlock: the next write waits for those of other nodes, if the server can arrange that.
   virtual void serialize_next_write() {}
   /// Whether the next writes are likely to meet rows that stay locked, and so should hardly wait for locks.
@@ -202,13 +208,14 @@ class Connection {
   bool expects_locks() const { return expects_locks_; }
   bool is_overdue() const { return network_.time_left() == Duration(0); }
 
-  /// Tries the configured servers, beginning after the last one that was read-only.
+  /// Tries the configured servers, beginning with ServerHints::first.
   Result<void> connect_to_any(const Network::Attempt& attempt) {
-    const std::size_t first = network_.hints().first;
+    const std::size_t first =
+        (network_.hints().first + skipped_servers_) % std::max<std::size_t>(options_.servers.size(), 1);
     std::vector<Server> servers = options_.servers;
     std::rotate(servers.begin(), servers.begin() + static_cast<std::ptrdiff_t>(first), servers.end());
     return network_.first_of(servers, [&](const Server& server, const std::string& address) {
-      next_server_ = (first + static_cast<std::size_t>(&server - servers.data()) + 1) % servers.size();
+      server_index_ = (first + static_cast<std::size_t>(&server - servers.data())) % servers.size();
       return attempt(server, address);
     });
   }
@@ -219,7 +226,8 @@ class Connection {
  private:
   const Options& options_;
   Network& network_;
-  std::size_t next_server_ = 0;
+  std::size_t server_index_ = 0;
+  std::size_t skipped_servers_ = 0;
   bool expects_locks_ = false;
 };
 

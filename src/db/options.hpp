@@ -58,6 +58,9 @@ struct Options {
   std::string database;
   std::size_t pool = 1;
   bool has_spare_connection = true;  ///< besides `pool`, to ask the server about a late write
+  bool tries_other_servers =
+      false;                      ///< `servers` are alternatives, for writes that one of them keeps refusing
+  std::size_t wait_replicas = 0;  ///< of Redis
   Duration timeout{};
   TlsOptions tls;
   MongoOptions mongo;

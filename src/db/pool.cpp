@@ -61,7 +61,7 @@ void Pool::serve() {
   while (const auto job = next_job()) {
     // A library's farewell to the server gets no time.
     sockets.set_deadline({});
-    if (cached.generation != generation_) cached.connection.reset();
+    if (cached.generation != generation_ || job->skipped_servers != 0) cached.connection.reset();
     sockets.set_deadline(Sockets::Clock::now() + options_.timeout);
     sockets.on_overdue(job->overdue);
     const bool reused = cached.connection != nullptr;
@@ -80,10 +80,12 @@ Result<void> Pool::perform(const Job& job, CachedConnection& cached, Sockets& so
   Result<void> result;
   if (!cached.connection) {
     cached = {driver_.make(options_, sockets), generation_};
+    cached.connection->skip_servers(job.skipped_servers);
     result = cached.connection->open();
   }
   if (result) result = job.work(*cached.connection);
-  if (!result && result.error().code != Errc::invalid_argument) cached.connection.reset();
+  if (job.skipped_servers != 0 || (!result && result.error().code != Errc::invalid_argument))
+    cached.connection.reset();
   return result;
 }
 

@@ -24,6 +24,8 @@ class Pool {
     std::function<void(const Result<void>&)> done;
     /// Called repeatedly, on any thread, while a write is awaited beyond its timeout.
     std::function<void()> overdue{};
+    /// If not 0, the job has a connection of its own: see Connection::skip_servers().
+    std::size_t skipped_servers = 0;
   };
 
   /// `tls` is nullptr for plain connections. Each job gets `options.timeout` from when it begins.
@@ -39,6 +41,8 @@ class Pool {
   void submit(std::uint64_t id, Job job);
   /// Drops the job unless it has begun.
   void cancel(std::uint64_t id);
+  /// Jobs that begin from now on get new connections.
+  void reconnect() { ++generation_; }
 
  private:
   struct CachedConnection {

@@ -4,8 +4,10 @@
 #include <boost/crc.hpp>
 #include <charconv>
 #include <map>
+#include <set>
 
 #include "db/resp.hpp"
+#include "db/sentinels.hpp"
 
 namespace meshmq::db {
 
@@ -13,6 +15,9 @@ namespace {
 
 constexpr unsigned slot_count = 16384;
 constexpr int redirections_max = 5;
+/// Sentinel promotes a replica no sooner than two ticks of its timer, about 100 ms, after a failover begins.
+constexpr std::chrono::milliseconds sentinel_poll_interval{20};
+constexpr std::chrono::milliseconds promotion_time_min{100};
 
 std::uint16_t short_number(std::string_view text) {
   std::uint16_t number = 0;
@@ -53,7 +58,9 @@ class RedisConnection final : public Connection {
 
   Result<void> open() override {
     return connect_to_any([this](const Server& server, const std::string& address) {
-      if (!is_cluster() && !options().group.empty()) return ask_sentinel(server, address);
+      if (has_sentinels())
+        return sentinels_.find_master(server, address)
+            .and_then(std::bind_front(&RedisConnection::adopt, this));
       home_ = server;
       auto done = connect(server, address);
       return done && is_cluster() ? read_slots(server) : done;
@@ -72,6 +79,7 @@ class RedisConnection final : public Connection {
   }
 
   Result<void> write_rows(std::span<Write> rows) override {
+    if (auto current = check_master(sentinel_poll_interval, true); !current) return current;
     std::map<std::string, std::pair<Server, std::vector<Write*>>> by_server;
     const Server* last = nullptr;
     std::vector<Write*>* share = nullptr;
@@ -116,6 +124,7 @@ class RedisConnection final : public Connection {
   }
 
   bool is_cluster() const { return options().type == "cluster"; }
+  bool has_sentinels() const { return !is_cluster() && !options().group.empty(); }
   bool is_redirect(const Reply& reply) const {
     return is_cluster() && (reply.is_error("MOVED ") || reply.is_error("ASK "));
   }
@@ -126,7 +135,8 @@ class RedisConnection final : public Connection {
       const auto client = client_of(server);
       if (!client) return error_of(client);
       auto reply = (*client)->call(command);
-      if (!reply || !is_redirect(*reply)) return reply;
+      if (!reply) return reply;
+      if (!is_redirect(*reply)) return await_replicas(server).map([&] { return std::move(*reply); });
       if (auto followed = follow(*reply, server); !followed) return error_of(followed);
     }
     return fail(Errc::unreachable, "too many redirects between the cluster's nodes");
@@ -164,8 +174,14 @@ class RedisConnection final : public Connection {
   }
 
   Result<void> write_to(const Server& server, const std::vector<Write*>& rows) {
+    // While replicas are missing, each attempt would store the rows once more. A failure ends the connection.
+    if (options().wait_replicas != 0 && checked_replicas_.insert(server.text()).second) {
+      if (auto present = await_replicas(server); !present) return present;
+    }
     auto replies = pipeline(server, rows);
     if (!replies) return error_of(replies);
+    if (auto confirmed = await_replicas(server); !confirmed) return confirmed;
+    if (auto current = check_master(promotion_time_min, false); !current) return current;
     Result<void> result;
     for (std::size_t i = 0; i < rows.size(); ++i) {
       Result<Reply> reply = std::move((*replies)[i]);
@@ -189,12 +205,25 @@ class RedisConnection final : public Connection {
     return result;
   }
 
-  static Result<Reply> log_in(RespClient& client, const std::string& username, const std::string& password) {
-    if (password.empty()) return Reply{};
-    return username.empty() ? client.demand({"AUTH", password}) : client.demand({"AUTH", username, password});
+  /// Waits in short steps, to notice a failover meanwhile.
+  Result<void> await_replicas(const Server& server) {
+    constexpr Duration step{200};
+    const std::size_t wanted = options().wait_replicas;
+    if (wanted == 0) return {};
+    while (true) {
+      const auto count = demand(server, {"WAIT", std::to_string(wanted), std::to_string(step.count())});
+      if (!count) return fail(Errc::unreachable, count.error().message + " (wait_replicas)");
+      if (short_number(count->text) >= wanted) return {};
+      if (auto current = check_master(sentinel_poll_interval, false); !current) return current;
+      if (network().time_left() < 2 * step)
+        return fail(Errc::unreachable, "only " + count->text +
+                                           " replicas confirm writes, and wait_replicas is " +
+                                           std::to_string(wanted));
+    }
   }
+
   Result<Reply> log_in(RespClient& client) const {
-    return log_in(client, options().username, options().password);
+    return redis_log_in(client, options().username, options().password);
   }
 
   Result<void> connect(const Server& server, const std::string& address) {
@@ -227,22 +256,23 @@ class RedisConnection final : public Connection {
     return reply;
   }
 
-  /// Sentinel closes the connections of a master that it demotes, which brings them here again.
-  Result<void> ask_sentinel(const Server& server, const std::string& address) {
-    auto stream = network().dial(server, address);
-    if (!stream) return error_of(stream);
-    RespClient sentinel(std::move(*stream));
-    if (const auto own = log_in(sentinel, options().sentinel_username, options().sentinel_password); !own)
-      return fail(own.error().code, own.error().message + " (" + options().key("sentinel_password") + ")");
-    const RespClient::Command question{"SENTINEL", "get-master-addr-by-name", options().group};
-    auto master = sentinel.demand(question);
-    if (!master && master.error().message.starts_with("NOAUTH") && log_in(sentinel))
-      master = sentinel.demand(question);
-    if (!master) return error_of(master);
-    if (master->items.size() != 2)
-      return fail(Errc::not_found,
-                  "unknown master " + options().group + " (" + options().key("sentinel") + ")");
-    home_ = {master->items[0].text, short_number(master->items[1].text)};
+  /// A master accepts writes for seconds after Sentinel has replaced it, and then discards them. Asks the
+  /// Sentinels if their last answer is older than `age_max`. `may_switch`: nothing has been written yet.
+  Result<void> check_master(std::chrono::milliseconds age_max, bool may_switch) {
+    if (!has_sentinels() || Sentinels::Clock::now() < polled_at_ + age_max) return {};
+    polled_at_ = Sentinels::Clock::now();
+    const std::optional<Sentinels::View> view = sentinels_.poll();
+    if (!view || (!view->is_being_replaced && view->master.text() == home_.text())) return {};
+    if (view->is_being_replaced || !may_switch)
+      return fail(Errc::unreachable, "Sentinel is replacing the master " + home_.text());
+    clients_.clear();
+    return adopt(view->master).map_error([](const Error& error) {
+      return Error{Errc::unreachable, error.message};
+    });
+  }
+
+  Result<void> adopt(const Server& master) {
+    home_ = master;
     const auto role = demand(home_, {"ROLE"});
     if (!role) return error_of(role);
     if (role->items.empty() || role->items[0].text != "master")
@@ -280,6 +310,9 @@ class RedisConnection final : public Connection {
   }
 
   Server home_;
+  Sentinels sentinels_{options(), network()};
+  Sentinels::Clock::time_point polled_at_{};
+  std::set<std::string> checked_replicas_;     ///< of these servers
   std::map<std::string, RespClient> clients_;  ///< by host:port
   std::map<unsigned, Server> owners_;          ///< by the last slot of a range
 };

@@ -75,6 +75,8 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   messages.undo_refuted(wills);
   opening.on_ready = [this] { journal.resume_qos2_records(); };
   integration.connect(wills.presence());
+  sessions.moves().drain_writes = std::bind_front(&IntegrationPart::drain_lane, &integration);
+  clean_stop.drain_sinks = std::bind_front(&IntegrationPart::drain_all, &integration);
   clean_stop.on_clients_gone = [this] { copies.clients_are_gone(); };
   clean_stop.is_needed = [this] { return copies.wind_up(); };
   clean_stop.is_undisputed = [this] { return copies.is_undisputed(); };

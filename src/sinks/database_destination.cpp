@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <deque>
@@ -20,6 +19,7 @@
 #include "sinks/health_check.hpp"
 #include "sinks/narrowing.hpp"
 #include "sinks/rejection.hpp"
+#include "sinks/server_trials.hpp"
 #include "sinks/write_size.hpp"
 #include "tls/context.hpp"
 
@@ -74,11 +74,17 @@ class BatchWriter {
   }
 
   bool is_still_locked() const { return batch_->was_parked && has_met_locks_; }
+  const BatchPtr& batch() const { return batch_; }
+  bool has_written() const {
+    return std::ranges::find(result.outcomes, rule::Outcome::written) != result.outcomes.end();
+  }
+  /// The server has failed a write for a reason that another server may not have.
+  bool was_refused() const { return was_refused_; }
 
-  Result<void> run(db::Connection& connection, const std::atomic<bool>& draining) {
+  Result<void> run(db::Connection& connection) {
     // No write begins after this time, so that a slow server's progress is committed.
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-    while (first_ < rows_.size() && !overloaded_ && !draining) {
+    while (first_ < rows_.size() && !overloaded_ && !batch_->draining) {
       if (std::chrono::steady_clock::now() > end) {
         result.error = "the server is too slow for a whole batch; lower batch_size";
         break;
@@ -92,11 +98,12 @@ class BatchWriter {
       if (rows.size() == 1 && rows[0].state == db::Write::State::rejected) {
         postpone_key_of(rows[0]);
       } else if (done) {
-        narrowing_.succeeded();
+        narrowing_.succeeded(rows.size());
       }
       skip_blocked_keys();
       if (!continues) return done;
     }
+    if (first_ == rows_.size()) result.accepted_size = narrowing_.accepted_size();
     return {};
   }
 
@@ -105,6 +112,8 @@ class BatchWriter {
     result.error = error.message;
     if (error.code == Errc::refused && refused_alone_ == first_)
       report(rows_[first_], error.message, rule::Outcome::failed);
+    if (was_refused_ && error.code != Errc::timed_out && first_ < rows_.size())
+      result.refusal = {rows_[first_].index, error.message, describe(rows_[first_]).text()};
   }
 
   rule::BatchResult result;
@@ -114,6 +123,10 @@ class BatchWriter {
 
  private:
   static bool is_settled(const db::Write& row) { return row.state != db::Write::State::pending; }
+
+  static Json describe(const db::Write& row) {
+    return Json::object({{"statement", row.statement}, {"values", Json::array(row.values, field_as_json)}});
+  }
 
   Result<void> write(db::Connection& connection, std::span<db::Write> rows) {
     if (serialized || deadlocked) connection.serialize_next_write();
@@ -130,20 +143,23 @@ class BatchWriter {
   bool narrow(std::span<db::Write> rows, const Error& error) {
     deadlocked = deadlocked || error.code == db::deadlock;
     has_met_locks_ = has_met_locks_ || error.code == db::partly_down;
+    was_refused_ = error.code != db::deadlock && error.code != db::partly_down &&
+                   error.code != Errc::invalid_argument && error.code != Errc::timed_out;
+    const bool may_pass = error.code == db::partly_down || error.code == db::server_limit;
     if (std::ranges::any_of(rows,
                             [](const db::Write& row) { return row.state > db::Write::State::rejected; }))
       return false;
     if (error.code == Errc::timed_out && rows.size() == 1 && !is_settled(rows[0]))
       report(rows_[first_++], quoted_error(error.message), rule::Outcome::unanswered);
-    if (error.code != Errc::invalid_argument && error.code != Errc::refused && error.code != db::partly_down)
-      return false;
+    if (error.code != Errc::invalid_argument && error.code != Errc::refused && !may_pass) return false;
     if (!narrowing_.refused(rows.size())) return true;
     if (error.code == Errc::invalid_argument) {
       rows[0].reject(error.message);
-    } else if (error.code == db::partly_down) {
+    } else if (may_pass) {
       rows[0].fail_as(db::Write::State::unavailable, error.message);
     } else if (batch_->may_skip(rows[0].index)) {
-      report(rows_[first_++], quoted_error(error.message), rule::Outcome::failed);
+      if (std::exchange(repeated_, first_) == first_)
+        report(rows_[first_++], quoted_error(error.message), rule::Outcome::failed);
     } else {
       // The pool connects again, which finds the new primary after a switchover.
       refused_alone_ = first_;
@@ -188,9 +204,14 @@ class BatchWriter {
   void report(const db::Write& row, std::string error, rule::Outcome outcome) {
     if (outcome == rule::Outcome::unavailable || outcome == rule::Outcome::unanswered)
       blocked_.emplace(order_of(row), row.index);
-    reject(result, row.index, std::move(error),
-           Json::object({{"statement", row.statement}, {"values", Json::array(row.values, field_as_json)}}),
-           outcome);
+    reject(result, row.index, std::move(error), describe(row), outcome);
+  }
+
+  void report_failed(const db::Write& row) {
+    result.outcomes[row.index] = rule::Outcome::retry;
+    if (blocked_.contains(order_of(row))) return;
+    report(row, quoted_error(row.error), rule::Outcome::failed);
+    if (!batch_->may_skip(row.index)) blocked_.emplace(order_of(row), row.index);
   }
 
   /// Moves the rows that are no longer pending to the front, and past them.
@@ -205,6 +226,7 @@ class BatchWriter {
         report(row, quoted_error(row.error), rule::Outcome::rejected);
       if (row.state == db::Write::State::unavailable)
         report(row, quoted_error(row.error), rule::Outcome::unavailable);
+      if (row.state == db::Write::State::failed) report_failed(row);
       if (row.state != db::Write::State::overloaded) continue;
       result.outcomes[row.index] = rule::Outcome::overloaded;
       result.error = quoted_error(row.error);
@@ -218,6 +240,8 @@ class BatchWriter {
   std::vector<db::Write> rows_;
   std::size_t first_ = 0;  ///< the rows before it are settled
   std::optional<std::size_t> refused_alone_;
+  std::optional<std::size_t> repeated_;  ///< the skippable row that has had its second attempt
+  bool was_refused_ = false;
   std::map<std::uint64_t, std::size_t> blocked_;  ///< by key, the record that its later ones must not pass
   bool has_met_locks_ = false;
   bool overloaded_ = false;
@@ -228,6 +252,7 @@ class DatabaseDestination final : public Destination {
   DatabaseDestination(const Setup& setup, const rule::DatabaseKind& kind, std::unique_ptr<PemFiles> files,
                       std::unique_ptr<db::Pool> pool, BatchObserver observer)
       : host_(setup.host),
+        name_(setup.resource.id),
         kind_(kind),
         observer_(std::move(observer)),
         files_(std::move(files)),
@@ -252,8 +277,6 @@ class DatabaseDestination final : public Destination {
     start_writes();
   }
 
-  void drain() override { draining_ = true; }
-
  private:
   /// Lanes that update the same rows deadlock each other again and again, so they then take turns.
   bool is_serialized() const { return std::chrono::steady_clock::now() < serialized_until_; }
@@ -271,22 +294,65 @@ class DatabaseDestination final : public Destination {
     writer->serialized = is_serialized();
     if (waits) writer->wait_for_locks(turn.first_key);
     ++writing_;
-    submit([this, writer](db::Connection& connection) { return writer->run(connection, draining_); },
-           [this, writer, &turn, written = std::move(done)](const Result<void>& result) {
-             --writing_;
+    const auto timer = detach_if_slow(*writer->batch(), done);
+    submit([writer](db::Connection& connection) { return writer->run(connection); },
+           [this, writer, &turn, timer, written = std::move(done)](const Result<void>& result) {
+             const auto now = std::chrono::steady_clock::now();
              note(result);
-             if (writer->is_still_locked())
-               turn.note_failure(writer->waits_for, std::chrono::steady_clock::now());
-             if (writer->deadlocked)
-               serialized_until_ = std::chrono::steady_clock::now() + std::chrono::minutes(10);
+             if (writer->is_still_locked()) turn.note_failure(writer->waits_for, now);
+             if (writer->deadlocked) serialized_until_ = now + std::chrono::minutes(10);
              if (!result) writer->note_error(result.error());
-             written(std::move(writer->result));
-             start_writes();
+             const bool tries_others = pool_->options().tries_other_servers && writer->was_refused() &&
+                                       !writer->has_written() && trials_.refused(now);
+             tries_others ? try_other_server(writer, 1, written) : end_write(*writer, written);
            });
   }
 
+  /// Goes down the list. The sink moves to a server only if that accepts some of the records.
+  void try_other_server(const std::shared_ptr<BatchWriter>& refused, std::size_t skipped,
+                        const Written& done) {
+    if (skipped >= pool_->options().servers.size() || refused->batch()->draining)
+      return end_write(*refused, done);
+    const auto writer = std::make_shared<BatchWriter>(refused->batch(), kind_, write_size_);
+    const auto work = [writer](db::Connection& connection) {
+      auto result = writer->run(connection);
+      if (writer->has_written()) connection.prefer_server();
+      return result;
+    };
+    const auto then = [this, refused, skipped, writer, done](const Result<void>& result) {
+      if (!writer->has_written()) return try_other_server(refused, skipped + 1, done);
+      host_->log().warning("sink '{}' continues with the server that has accepted its refused records",
+                           name_);
+      pool_->reconnect();
+      note(result);
+      if (!result) writer->note_error(result.error());
+      end_write(*writer, done);
+    };
+    submit(work, then, skipped);
+  }
+
+  void end_write(BatchWriter& writer, const Written& done) {
+    --writing_;
+    if (writer.has_written()) trials_.accepted();
+    done(std::move(writer.result));
+    start_writes();
+  }
+
+  /// Lets the lane write other keys while a retry hangs, unless the returned timer is destroyed first.
+  std::shared_ptr<boost::asio::steady_timer> detach_if_slow(const Batch& batch, const Written& done) {
+    if (!batch.was_parked || !batch.may_detach) return nullptr;
+    auto timer = std::make_shared<boost::asio::steady_timer>(host_->io(), Batch::detach_after);
+    timer->async_wait(
+        [this, alive = std::weak_ptr(timer), done, size = batch.records.size()](boost::system::error_code) {
+          if (alive.expired() || writing_ >= pool_->options().pool) return;
+          done({.outcomes = std::vector(size, rule::Outcome::retry), .running = std::vector(size, true)});
+        });
+    return timer;
+  }
+
   /// The callback stays on this thread, where its captures belong.
-  void submit(std::function<Result<void>(db::Connection&)> work, Tested done) {
+  void submit(std::function<Result<void>(db::Connection&)> work, Tested done,
+              std::size_t skipped_servers = 0) {
     const std::uint64_t id = ++last_job_;
     waiting_.emplace(id, std::move(done));
     const auto finish = [this, id, &io = host_->io(),
@@ -303,7 +369,7 @@ class DatabaseDestination final : public Destination {
               explain({Errc::timed_out, "a write timed out; waiting for its outcome"}).message);
       });
     };
-    pool_->submit(id, {std::move(work), finish, overdue});
+    pool_->submit(id, {std::move(work), finish, overdue, skipped_servers});
   }
 
   Error explain(const Error& error) const {
@@ -320,16 +386,17 @@ class DatabaseDestination final : public Destination {
   }
 
   const std::shared_ptr<Host> host_;
+  const std::string name_;
   const rule::DatabaseKind& kind_;
   const BatchObserver observer_;
   const std::unique_ptr<PemFiles> files_;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
   HealthCheck health_;
   WriteSize write_size_;
+  ServerTrials trials_;
   std::map<std::uint16_t, LockTurn> lock_turns_;  ///< by lane
   std::deque<std::pair<BatchPtr, Written>> queued_;
   std::size_t writing_ = 0;
-  std::atomic<bool> draining_ = false;
   std::chrono::steady_clock::time_point serialized_until_{};
   std::uint64_t last_job_ = 0;
   std::map<std::uint64_t, Tested> waiting_;
@@ -360,6 +427,7 @@ db::Options database_options(const json::Value& config, const rule::DatabaseKind
   db::Options options;
   options.name = kind.driver;
   options.user = "sink";
+  options.tries_other_servers = kind.has_statements;
   const auto servers = rule::parse_servers(config, kind.servers_param, kind.port);
   for (const auto& server : servers.value_or(std::vector<rule::ServerAddress>()))
     options.servers.push_back({server.host, server.port});

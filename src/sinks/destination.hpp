@@ -1,6 +1,8 @@
 #pragma once
 // The connection to one resource. Everything here runs on the sinks thread.
 
+#include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -46,11 +48,16 @@ class Host {
 
 /// The next records of one lane, oldest first.
 struct Batch {
+  /// A write that stands still for this long sends an interim result, so that its lane can continue.
+  static constexpr std::chrono::milliseconds detach_after{500};
+
   std::uint16_t lane = 0;
   std::vector<mqtt::MessagePtr> messages{};
   std::vector<rule::Record> records{};  ///< one for each message, from which it borrows
   std::vector<bool> skippable{};        ///< see node::SinkWrite
   bool was_parked = false;
+  bool may_detach = false;
+  std::atomic<bool> draining = false;  ///< no further request should begin for it
 
   bool may_skip(std::size_t index) const { return index < skippable.size() && skippable[index]; }
 };
@@ -71,12 +78,12 @@ class Destination {
   virtual void test(Tested done) = 0;
   /// Called instead of start(): has the server check a statement without running it.
   virtual void check(const std::string& /*statement*/, Tested done) { test(std::move(done)); }
-  /// Calls `done` once, possibly from within the call, and within a bounded time unless the server is still
-  /// working on the write. A lane has one batch
-  /// outstanding at most. After a record that is neither written, rejected nor skippable, the later ones
-  /// with its rule::order_of() must be `retry`.
+  /// Calls `done` with one final result, possibly from within the call, and within a bounded time unless the
+  /// server is still working on the write. With Batch::may_detach, interim results may precede it. A lane's
+  /// next batch follows the first result. After a record that is neither written, rejected nor skippable, the
+  /// later ones with its rule::order_of() must be `retry`.
   virtual void write(BatchPtr batch, Written done) = 0;
-  /// It will be destroyed once its batches are answered, so it should begin no further request for them.
+  /// Batch::draining has been set for some of its batches.
   virtual void drain() {}
 };
 using DestinationPtr = std::shared_ptr<Destination>;

@@ -23,6 +23,7 @@
 #include "sinks/rejection.hpp"
 #include "sinks/request_pace.hpp"
 #include "sinks/suspect_keys.hpp"
+#include "sinks/unanswered_records.hpp"
 
 namespace meshmq::sinks {
 
@@ -45,8 +46,13 @@ struct HttpJob {
   std::size_t open_sequences = 1;
   std::size_t failures = 0;
   bool abandoned = false;
+  bool has_met_outage = false;
   bool narrows = false;  ///< a request that fails is divided, to find the record that is the cause
   bool repeats = false;  ///< one has failed undivided
+  bool may_detach = false;
+  std::chrono::steady_clock::time_point active_at{};  ///< when it was made, or last began a request
+  std::vector<bool> running{};                        ///< by record: its sequence is open
+  std::size_t reported_sequences = 0;  ///< `open_sequences` at the last interim result; 0 before the first
 };
 
 /// Records of a batch that must be sent one after the other: those of one key, or of one group.
@@ -57,7 +63,9 @@ struct HttpSequence {
   std::size_t first = 0;  ///< the records before it are settled
   Narrowing narrowing{};
   unsigned paced_requests = 0;
-  unsigned paced_repeats = 0;  ///< of the current request
+  unsigned paced_repeats = 0;              ///< of the current request
+  std::size_t named = 0;                   ///< so many of the next records were named by an error
+  const rule::Record* repeated = nullptr;  ///< the skippable record that has had its second attempt
 
   std::size_t index_of(const rule::Record* record) const {
     return static_cast<std::size_t>(record - job->batch->records.data());
@@ -68,10 +76,23 @@ struct HttpSequence {
     return bytes;
   }
 
+  /// Moves these records of the last request to the front. Returns whether there are any.
+  bool single_out(const std::vector<std::size_t>& positions) {
+    const auto at = [this](std::size_t position) {
+      return records.begin() + static_cast<std::ptrdiff_t>(first + position);
+    };
+    for (const std::size_t position : positions) std::rotate(at(named++), at(position), at(position + 1));
+    return named != 0;
+  }
+  void pass(std::size_t count) {
+    first += count;
+    named -= std::min(named, count);
+  }
+
   /// Suspects come last, and share requests only with each other.
   HttpProtocol::Records next(std::size_t request_bytes_max, const SuspectKeys& suspects) {
     const auto rest = std::span(records).subspan(first);
-    if (!shares_requests) return rest.first(1);
+    if (!shares_requests || named != 0) return rest.first(1);
     const auto is_healthy = [&](const auto* record) { return !suspects.contains(*record); };
     const auto healthy =
         static_cast<std::size_t>(std::stable_partition(rest.begin(), rest.end(), is_healthy) - rest.begin());
@@ -125,7 +146,8 @@ class HttpDestination final : public Destination {
         request_size_(Duration(setup.config["request_timeout"].integer())),
         health_(*host_, Duration(setup.config["health_check_interval"].integer()),
                 [this](Tested done) { test(std::move(done)); }),
-        pace_timer_(host_->io()) {
+        pace_timer_(host_->io()),
+        detach_timer_(host_->io()) {
     for (const json::Value& status : setup.config["retry_statuses"].items())
       retry_statuses_.insert(static_cast<unsigned>(status.integer()));
   }
@@ -149,6 +171,8 @@ class HttpDestination final : public Destination {
         HttpJob{std::move(batch), std::move(done), std::chrono::steady_clock::now() + batch_time_max});
     jobs_.push_back(job);
     job->result.outcomes.assign(job->batch->records.size(), rule::Outcome::retry);
+    job->running.assign(job->batch->records.size(), false);
+    job->active_at = job->deadline - batch_time_max;
     job->narrows = repeats_[job->batch->lane] >= repeats_before_narrowing || !job->batch->skippable.empty() ||
                    job->batch->was_parked;
     std::unordered_map<std::string, HttpSequencePtr> sequences;
@@ -169,13 +193,23 @@ class HttpDestination final : public Destination {
         ++job->open_sequences;
       }
       sequence->records.push_back(&record);
+      job->running[i] = true;
     }
-    end_sequence(*job);
+    // If all keys share each request, further requests would only compete with it for a slow link.
+    job->may_detach = job->batch->may_detach && (job->batch->was_parked || sequences.size() != 1 ||
+                                                 !sequences.begin()->second->shares_requests);
+    release(*job);
     send_waiting();
+    if (job->may_detach) watch_jobs();
   }
 
   void drain() override {
-    for (const auto& job : jobs_) job->abandoned = true;
+    for (const auto& job : jobs_) job->abandoned = job->abandoned || job->batch->draining;
+    // They need no connection to end.
+    for (auto* line : {&waiting_, &waiting_retries_}) {
+      for (const HttpSequencePtr& one : std::exchange(*line, {}))
+        one->job->abandoned ? end_sequence(*one) : line->push_back(one);
+    }
     send_waiting();
   }
 
@@ -216,7 +250,7 @@ class HttpDestination final : public Destination {
       if (job.abandoned || now > job.deadline) {
         if (!job.abandoned && job.result.error.empty())
           job.result.error = fmt::format("the server is too slow for the backlog; {}", advice(*sequence));
-        end_sequence(job);
+        end_sequence(*sequence);
         continue;
       }
       send_next(sequence);
@@ -228,6 +262,30 @@ class HttpDestination final : public Destination {
     pace_timer_.async_wait([this, alive = std::weak_ptr(alive_)](boost::system::error_code error) {
       if (!error && !alive.expired()) send_waiting();
     });
+  }
+
+  void watch_jobs() {
+    if (jobs_.empty() || std::exchange(watches_jobs_, true)) return;
+    detach_timer_.expires_after(Batch::detach_after / 4);
+    detach_timer_.async_wait([this, alive = std::weak_ptr(alive_)](boost::system::error_code error) {
+      if (error || alive.expired()) return;
+      watches_jobs_ = false;
+      for (const auto& job : jobs_) report_if_slow(*job);
+      watch_jobs();
+    });
+  }
+
+  /// A lane gains from an interim result only if a connection is free.
+  void report_if_slow(HttpJob& job) {
+    const bool detaches = job.may_detach && waiting_.empty() && running_ < concurrency_ &&
+                          std::chrono::steady_clock::now() >= job.active_at + Batch::detach_after;
+    if (job.reported_sequences == 0 ? !detaches : job.reported_sequences == job.open_sequences) return;
+    job.reported_sequences = job.open_sequences;
+    rule::BatchResult interim = job.result;
+    interim.running = job.running;
+    interim.error.clear();
+    job.result.pause = {};
+    job.done(std::move(interim));
   }
 
   std::string_view advice(const HttpSequence& sequence) const {
@@ -245,17 +303,19 @@ class HttpDestination final : public Destination {
       reject(sequence->job->result, sequence->index_of(records[0]),
              fmt::format("the path and headers exceed {} bytes", request_head_bytes_max),
              protocol_->describe(*records[0]));
-      ++sequence->first;
+      sequence->pass(1);
       return proceed(sequence, true);
     }
     ++running_;
     if (sequence->job->batch->was_parked) ++running_retries_;
     const auto began = std::chrono::steady_clock::now();
     pace_.sent(began);
+    sequence->job->active_at = began;
     send(std::move(request), [this, sequence, records, began](const Result<http::Response>& response) {
       --running_;
       if (sequence->job->batch->was_parked) --running_retries_;
-      response ? health_.answered() : health_.unreachable(response.error().message);
+      note_health(*sequence->job, response, began);
+      note_if_unanswered(records, response);
       if (sequence->shares_requests && (response || response.error().code == Errc::io)) {
         const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
         request_size_.note(sequence->bytes_of(records), time, response.has_value());
@@ -267,6 +327,27 @@ class HttpDestination final : public Destination {
       }
       send_waiting();
     });
+  }
+
+  /// A request without a response means an outage only if no other has had one since it began.
+  void note_health(HttpJob& job, const Result<http::Response>& response, RequestPace::Time began) {
+    if (response) {
+      answered_at_ = std::chrono::steady_clock::now();
+      return health_.answered();
+    }
+    if (response.error().code == Errc::io && answered_at_ > began) return;
+    health_.unreachable(response.error().message);
+    job.has_met_outage = true;
+  }
+
+  /// With 504, a proxy reports that it has had no response.
+  void note_if_unanswered(HttpProtocol::Records records, const Result<http::Response>& response) {
+    if (response ? response->status != 504 : response.error().code != Errc::io) return;
+    for (const rule::Record* record : records) unanswered_.add(record->id, std::chrono::steady_clock::now());
+  }
+
+  bool may_be_in_progress(HttpProtocol::Records records, const http::Response& response) const {
+    return response.status == 409 && unanswered_.contains(records[0]->id, std::chrono::steady_clock::now());
   }
 
   /// Returns whether to repeat the request. nginx reports its rate limit with 503.
@@ -283,8 +364,9 @@ class HttpDestination final : public Destination {
   }
 
   void proceed(const HttpSequencePtr& sequence, bool may_continue) {
-    may_continue && sequence->first < sequence->records.size() ? line_of(*sequence->job).push_back(sequence)
-                                                               : end_sequence(*sequence->job);
+    may_continue && !sequence->job->abandoned && sequence->first < sequence->records.size()
+        ? line_of(*sequence->job).push_back(sequence)
+        : end_sequence(*sequence);
   }
 
   /// As settle(), for an error that does not blame a record.
@@ -293,11 +375,15 @@ class HttpDestination final : public Destination {
     HttpJob& job = *sequence.job;
     job.result.error = response ? status_error(*response) : response.error().message;
     if (response) job.result.pause = std::max(job.result.pause, pause_asked_by(*response));
-    const rule::Outcome outcome = outcome_of_failure(response, *protocol_);
+    const rule::Outcome outcome = response && may_be_in_progress(records, *response)
+                                      ? rule::Outcome::unavailable
+                                      : outcome_of_failure(response, *protocol_);
+    const std::size_t index = sequence.index_of(records[0]);
     // A rate limit may be for one device, so a request with one key's record parks only that key.
-    const bool is_general = sequence.shares_requests || job.result.pause != Duration(0);
-    if ((outcome == rule::Outcome::overloaded && is_general) || outcome == rule::Outcome::retry) {
-      job.result.outcomes[sequence.index_of(records[0])] = outcome;
+    if ((outcome == rule::Outcome::overloaded && sequence.shares_requests) ||
+        outcome == rule::Outcome::retry) {
+      job.result.outcomes[index] = outcome;
+      if (response) job.result.refusal = {index, job.result.error, protocol_->describe(*records[0]).text()};
       abandon(job, outcome == rule::Outcome::overloaded);
       return false;
     }
@@ -305,16 +391,18 @@ class HttpDestination final : public Destination {
       if (job.narrows) return true;
       job.repeats = true;
     } else {
-      const std::size_t index = sequence.index_of(records[0]);
-      reject(job.result, index, job.result.error, protocol_->describe(*records[0]), outcome);
-      ++sequence.first;
       const bool may_fall_back = !records[0]->columns.empty() && outcome != rule::Outcome::overloaded;
-      if (response && (outcome == rule::Outcome::failed || may_fall_back) && job.batch->may_skip(index))
-        return true;
+      const bool skips =
+          response && (outcome == rule::Outcome::failed || may_fall_back) && job.batch->may_skip(index);
+      if (skips && std::exchange(sequence.repeated, records[0]) != records[0]) return true;
+      reject(job.result, index, job.result.error, protocol_->describe(*records[0]), outcome);
+      sequence.pass(1);
+      if (skips) return true;
     }
     // One failing record holds up only its own key, but a failing server is not sent the whole batch.
     const bool suggests_load = outcome == rule::Outcome::unavailable || outcome == rule::Outcome::overloaded;
-    if (!response || ++job.failures >= concurrency_) abandon(job, suggests_load && !job.batch->was_parked);
+    if (job.has_met_outage || job.result.pause != Duration(0) || ++job.failures >= concurrency_)
+      abandon(job, suggests_load && !job.batch->was_parked);
     return false;
   }
 
@@ -326,29 +414,44 @@ class HttpDestination final : public Destination {
   bool settle(HttpSequence& sequence, HttpProtocol::Records records, const Result<http::Response>& response) {
     HttpJob& job = *sequence.job;
     const unsigned status = response ? response->status : 0;
-    if (!response || (is_retried(*response) && !(status == 404 && protocol_->has_own_url(*records[0]))))
+    if (!response || may_be_in_progress(records, *response) ||
+        (is_retried(*response) && !(status == 404 && protocol_->has_own_url(*records[0]))))
       return settle_failure(sequence, records, response);
     const bool written = status >= 200 && status < 300;
     if (written) concurrency_ = std::min(concurrency_ + 1, pool_size_);
     if (written || protocol_->rejects_all(records, *response)) {
-      sequence.narrowing.succeeded();
-    } else if (!sequence.narrowing.refused(records.size())) {
+      sequence.narrowing.succeeded(records.size());
+    } else if (records.size() > 1 && sequence.single_out(protocol_->named_in(records, *response))) {
+      return true;
+    } else if (sequence.named == 0 && !sequence.narrowing.refused(records.size())) {
       return true;
     }
     for (const rule::Record* record : records) {
       const std::size_t index = sequence.index_of(record);
       job.result.outcomes[index] = rule::Outcome::written;
       if (!written) reject(job.result, index, status_error(*response), protocol_->describe(*record));
-      suspects_.set(*record, !written && protocol_->may_regroup());
+      suspects_.set(*record, !written && sequence.named == 0 && protocol_->may_regroup());
     }
-    sequence.first += records.size();
+    sequence.pass(records.size());
     return true;
   }
 
-  void end_sequence(HttpJob& job) {
+  void end_sequence(const HttpSequence& sequence) {
+    HttpJob& job = *sequence.job;
+    for (const rule::Record* record : sequence.records) job.running[sequence.index_of(record)] = false;
+    if (sequence.first == job.running.size()) job.result.accepted_size = sequence.narrowing.accepted_size();
+    release(job);
+  }
+
+  void release(HttpJob& job) {
     if (--job.open_sequences != 0) return;
     unsigned& repeats = repeats_[job.batch->lane];
-    repeats = job.repeats ? repeats + 1 : 0;
+    // Once dividing has found a failing record, the rest of the batch probably has more.
+    if (job.repeats) {
+      ++repeats;
+    } else if (job.failures == 0 && !job.has_met_outage && !job.batch->was_parked) {
+      repeats = 0;
+    }
     // An error of the whole write would pause the sink for keys that are already parked.
     if (job.batch->was_parked && !job.result.rejections.empty()) job.result.error.clear();
     job.done(std::move(job.result));
@@ -369,6 +472,10 @@ class HttpDestination final : public Destination {
   HealthCheck health_;
   RequestPace pace_;
   boost::asio::steady_timer pace_timer_;
+  boost::asio::steady_timer detach_timer_;
+  bool watches_jobs_ = false;
+  RequestPace::Time answered_at_{};
+  UnansweredRecords unanswered_;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
   std::vector<std::shared_ptr<HttpJob>> jobs_;  ///< not yet answered
   std::deque<HttpSequencePtr> waiting_;

@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/json.hpp"
 #include "http/message.hpp"
@@ -41,6 +42,10 @@ class HttpProtocol {
   virtual bool may_regroup() const { return false; }
   /// Whether an error states that each of these records is bad, and not just one of them.
   virtual bool rejects_all(Records /*records*/, const http::Response& /*response*/) const { return false; }
+  /// The positions of the records that an error names, in ascending order. Each is then sent alone.
+  virtual std::vector<std::size_t> named_in(Records /*records*/, const http::Response& /*response*/) const {
+    return {};
+  }
   /// A request that writes nothing. Without one, a health check only connects.
   virtual std::optional<http::Request> probe() const { return std::nullopt; }
 };

@@ -47,10 +47,14 @@ void RunningSink::test(const std::string& statement, const Destination::Tested& 
 }
 
 void RunningSink::write(node::SinkWriteId id, node::SinkWrite work) {
-  writes_.insert(id.value);
+  const auto batch = std::make_shared<Batch>();
+  writes_.emplace(id.value, batch);
   if (!destination_) return finish(id, {.error = state_ ? state_->second : ""});
-  const auto batch = std::make_shared<Batch>(
-      Batch{work.lane, std::move(work.records), {}, std::move(work.skippable), work.was_parked});
+  batch->lane = work.lane;
+  batch->messages = std::move(work.records);
+  batch->skippable = std::move(work.skippable);
+  batch->was_parked = work.was_parked;
+  batch->may_detach = work.may_detach;
   batch->records.resize(batch->messages.size());
   for (std::size_t i = 0; i < batch->messages.size(); ++i) {
     rule::Record& record = batch->records[i];
@@ -64,13 +68,17 @@ void RunningSink::write(node::SinkWriteId id, node::SinkWrite work) {
 }
 
 void RunningSink::finish(node::SinkWriteId id, rule::BatchResult result) {
-  if (writes_.erase(id.value) == 0) return;
+  if (!writes_.contains(id.value)) return;
+  if (result.running.empty()) writes_.erase(id.value);
   runtime_.to_control.post([&side = runtime_.side, id, outcome = std::move(result)]() mutable {
     side.written(id, std::move(outcome));
   });
 }
 
-void RunningSink::drain() {
+void RunningSink::drain(std::optional<std::uint16_t> lane) {
+  for (const auto& [id, weak] : writes_) {
+    if (const auto batch = weak.lock(); batch && (!lane || batch->lane == *lane)) batch->draining = true;
+  }
   if (destination_) destination_->drain();
 }
 
@@ -80,7 +88,8 @@ void RunningSink::close() {
   destination_.reset();
   reports_ = false;
   timer_.cancel();
-  while (!writes_.empty()) finish(node::SinkWriteId(*writes_.begin()), {.error = "the resource was closed"});
+  while (!writes_.empty())
+    finish(node::SinkWriteId(writes_.begin()->first), {.error = "the resource was closed"});
 }
 
 void RunningSink::set_connected(bool connected, const std::string& error) {

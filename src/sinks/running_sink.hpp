@@ -3,6 +3,7 @@
 
 #include <boost/asio/steady_timer.hpp>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -38,7 +39,7 @@ class RunningSink final : public Host, public std::enable_shared_from_this<Runni
   /// Instead of start(). `done` is called once, from the loop, unless it is closed first.
   void test(const std::string& statement, const Destination::Tested& done);
   void write(node::SinkWriteId id, node::SinkWrite work);
-  void drain();
+  void drain(std::optional<std::uint16_t> lane);
   /// Outstanding batches are retried.
   void close();
 
@@ -59,7 +60,7 @@ class RunningSink final : public Host, public std::enable_shared_from_this<Runni
   DestinationPtr destination_;
   bool reports_ = false;
   std::optional<std::pair<bool, std::string>> state_;
-  std::set<std::uint64_t> writes_;
+  std::map<std::uint64_t, std::weak_ptr<Batch>> writes_;
   /// Callbacks stay on this thread, where their captures belong.
   std::uint64_t last_call_ = 0;
   std::unordered_map<std::uint64_t, std::function<void(bool)>> receiving_;

@@ -96,9 +96,9 @@ void Service::open(const rule::Resource& resource) {
   });
 }
 
-void Service::drain(const std::string& resource) {
-  impl_->post([&impl = *impl_, resource] {
-    if (const auto sink = impl.sinks.find(resource); sink != impl.sinks.end()) sink->second->drain();
+void Service::drain(const std::string& resource, std::optional<std::uint16_t> lane) {
+  impl_->post([&impl = *impl_, resource, lane] {
+    if (const auto sink = impl.sinks.find(resource); sink != impl.sinks.end()) sink->second->drain(lane);
   });
 }
 

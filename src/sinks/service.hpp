@@ -41,7 +41,7 @@ class Service final : public node::SinkPort {
   ~Service() override;
 
   void open(const rule::Resource& resource) override;
-  void drain(const std::string& resource) override;
+  void drain(const std::string& resource, std::optional<std::uint16_t> lane) override;
   void close(const std::string& resource) override;
   void write(node::SinkWriteId id, const std::string& resource, node::SinkWrite batch) override;
   /// One connection attempt that writes nothing. `done` comes from the loop.

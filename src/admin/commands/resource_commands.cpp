@@ -4,6 +4,7 @@
 #include "admin/context/parked_keys.hpp"
 #include "admin/context/row.hpp"
 #include "admin/queues/backlogs.hpp"
+#include "admin/rules/blocking.hpp"
 #include "admin/rules/operations.hpp"
 #include "admin/rules/views.hpp"
 #include "rule/actions/registry.hpp"
@@ -33,6 +34,9 @@ constexpr UsageLine sinks_usage[] = {
     {"sinks list", "List the state and backlog of each resource, summed over all nodes"},
     {"sinks show <ResourceId>", "Show them for each node"},
     {"sinks parked <ResourceId>", "List the parked keys of a sink, with their errors"},
+    {"sinks blocking <ResourceId> [<ClientId>]", "Show the record that blocks each key"},
+    {"sinks retry <ResourceId> [<ClientId> [<RecordId>]]", "Retry the blocking records now"},
+    {"sinks skip <ResourceId> <ClientId> [<RecordId>]", "Make a client's blocking record a dead letter"},
     {"sinks discard <ResourceId>", "Erase the records that have not been delivered"},
     {"sinks dead-letters <ResourceId> [<Count> [<Page>]]",
      "List dead letters with their errors, oldest first"},
@@ -187,8 +191,31 @@ bool run_dead_letters(Context& context, const Call& call) {
   return true;
 }
 
+std::string blocking_lines(const json::Value& result, std::string_view verb) {
+  std::string text;
+  for (const json::Value& row : result["records"].items())
+    text += format_row("Blocking({}, clientid={}, timestamp={}, attempts={}, error={}, record={})\n",
+                       row["id"].text(), row["clientid"].text(), row["timestamp"].integer(),
+                       row["attempts"].integer(), row["error"].text(), json::to_json(row["record"]));
+  for (const json::Value& node : result["unanswered"].items())
+    text += format_row("No answer from {}\n", node.text());
+  const std::int64_t count = result["count"].integer();
+  if (verb == "blocking") return text + format_row("{} of {} records\n", result["records"].size(), count);
+  return text + format_row("{} {} records\n", verb == "skip" ? "Skipping" : "Retrying", count);
+}
+
+bool run_blocking(Context& context, const Call& call) {
+  const auto request = read_blocking_request(call.words);
+  if (!request) return false;
+  ask_blocking(context, call.words[1], *request, call.now, [call](const Result<json::Value>& result) {
+    if (!result) return call.refuse("Error: " + result.error().message);
+    call.answer(blocking_lines(*result, call.words[0]), as_json(*result));
+  });
+  return true;
+}
+
 bool run_sinks(Context& context, const Call& call) {
-  if (run_dead_letters(context, call)) return true;
+  if (run_dead_letters(context, call) || run_blocking(context, call)) return true;
   const bool single =
       (call.is("show", 1) || call.is("parked", 1) || call.is("discard", 1)) && !call.words[1].empty();
   if (!single && !call.is("list", 0)) return false;
@@ -214,7 +241,7 @@ constexpr SecretArguments resources_secrets[] = {{SecretArguments::Kind::definit
 constexpr Command resource_command_rows[] = {
     {"resources", resources_usage, run_resources, resources_secrets, "list,show"},
     {"resource-types", resource_types_usage, run_resource_types, {}, "list,show"},
-    {"sinks", sinks_usage, run_sinks, {}, "list,show,parked,dead-letters"}};
+    {"sinks", sinks_usage, run_sinks, {}, "list,show,parked,blocking,dead-letters"}};
 
 }  // namespace
 

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "admin/context/parked_keys.hpp"
+#include "admin/rules/blocking.hpp"
 #include "json/json.hpp"
 
 namespace meshmq::admin {
@@ -118,6 +119,8 @@ std::optional<json::Value> answer_locally(Context& context, std::span<const std:
     integration.restart(words[1], now);
   } else if (is("discard")) {
     answer.set("discarded", discard_here(integration, words[1], now));
+  } else if (const auto request = read_blocking_request(words)) {
+    add_blocking_reply(answer, integration.ask_blocking(words[1], *request, now));
   } else {
     return std::nullopt;
   }

@@ -30,6 +30,7 @@ using NodesAnswered = std::function<void(const NodeAnswers&)>;
 ///  - `figures <RuleId>...`: {node, rules: their counters in that order, sinks}
 ///  - `reset <RuleId>`, `restart <ResourceId>`: {node}
 ///  - `discard <ResourceId>`: {node, discarded}
+///  - the words of read_blocking_request(): {node, count, records, refusal}
 std::optional<json::Value> answer_locally(Context& context, std::span<const std::string> words, Now now);
 /// The same on all running nodes, as the command `rules local ...`.
 void ask_all_nodes(Context& context, const std::vector<std::string>& words, Now now, NodesAnswered done);

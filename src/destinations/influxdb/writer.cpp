@@ -1,6 +1,8 @@
 // The requests that write to InfluxDB.
 
 #include <fmt/format.h>
+#include <cstdlib>
+#include <set>
 #include <utility>
 
 #include "destinations/influxdb/record.hpp"
@@ -65,6 +67,24 @@ class InfluxProtocol final : public HttpProtocol {
     std::size_t points = 0;
     for (const rule::Record* record : records) points += record->fields.size() / 2;
     return response.body.find(fmt::format(" dropped={}\"", points)) != std::string::npos;
+  }
+
+  /// InfluxDB 3 numbers the lines from 1. It confirms a write only once a second, so halving would be slow.
+  std::vector<std::size_t> named_in(Records records, const http::Response& response) const override {
+    std::set<std::size_t> lines;
+    for (const std::string_view label : {"\"line_number\":", " line "}) {
+      for (std::size_t at = 0; (at = response.body.find(label, at)) != std::string::npos;) {
+        at += label.size();
+        lines.insert(std::strtoul(response.body.c_str() + at, nullptr, 10));
+      }
+    }
+    std::vector<std::size_t> named;
+    for (std::size_t i = 0, last_line = 0; i < records.size(); ++i) {
+      const auto next = lines.upper_bound(last_line);
+      last_line += records[i]->fields.size() / 2;
+      if (next != lines.end() && *next <= last_line) named.push_back(i);
+    }
+    return named;
   }
 
   std::optional<http::Request> probe() const override { return empty_; }

@@ -7,10 +7,9 @@
 
 #include <algorithm>
 #include <charconv>
-#include <map>
-#include <set>
 
 #include "db/driver.hpp"
+#include "destinations/kafka/driver_topics.hpp"
 
 namespace meshmq::db {
 
@@ -31,6 +30,10 @@ bool blames_record(rd_kafka_resp_err_t code) {
          code == RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION;
 }
 
+bool blames_topic(rd_kafka_resp_err_t code) {
+  return code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED || KafkaTopics::is_missing(code);
+}
+
 /// A field that is empty has a default.
 std::string_view field_or(const Write& row, KafkaField field, std::string_view otherwise = {}) {
   return row.values[field].value_or("").empty() ? otherwise : *row.values[field];
@@ -43,6 +46,7 @@ class KafkaConnection final : public Connection {
     if (producer_) rd_kafka_purge(producer_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
     while (events_ && Event(rd_kafka_queue_poll(events_.get(), 0))) continue;
     events_.reset();
+    topics_.clear();
     producer_.reset();
     if (signal_ >= 0) ::close(signal_);
   }
@@ -84,13 +88,11 @@ class KafkaConnection final : public Connection {
     static_cast<void>(take_events());
     last_error_.clear();
     outcome_ = {};
-    if (expects_locks() && fail_leaderless(rows)) return {};
-    const std::size_t known_topics = topics_.size();
+    if (fail_blocked(rows)) return {};
     for (Write& row : rows) {
       if (outcome_) outcome_ = produce(row);
     }
-    // By itself librdkafka looks up a new topic only once a second.
-    if (topics_.size() > known_topics) fetch_metadata(Duration(100));
+    if (auto waited = withdraw_if_blocked(rows); !waited) return waited;
     while (outstanding_ > 0) {
       if (!network().wait(signal_, POLLIN)) return timeout();
       if (auto events = take_events(); !events) return events;
@@ -147,45 +149,57 @@ class KafkaConnection final : public Connection {
     return code == RD_KAFKA_RESP_ERR_NO_ERROR;
   }
 
+  void refresh_topics() { topics_.refresh(producer_.get(), std::min(Duration(500), options().timeout / 4)); }
+
+  std::optional<KafkaTopics::Obstacle> obstacle_of(const Write& row, bool has_waited) {
+    if (row.values.size() < first_header) return std::nullopt;
+    return topics_.obstacle(field_or(row, topic_field), field_or(row, key_field, row.key), has_waited);
+  }
+
   /// Spares the producer a timeout, during which it would write nothing else. Returns whether there were any.
-  bool fail_leaderless(std::span<Write> rows) {
-    std::map<std::string, std::vector<bool>> topics;
+  /// It also looks up new topics, which librdkafka does only once a second.
+  bool fail_blocked(std::span<Write> rows) {
+    bool is_in_doubt = expects_locks();
+    std::string_view topic;
+    for (const Write& row : rows) {
+      if (row.values.size() < first_header || topic == field_or(row, topic_field)) continue;
+      topic = field_or(row, topic_field);
+      if (is_topic_name(topic) && topics_.use(producer_.get(), topic)) is_in_doubt = true;
+    }
+    if (!is_in_doubt) return false;
+    refresh_topics();
     bool found = false;
     for (Write& row : rows) {
-      if (row.values.size() < first_header || !is_topic_name(field_or(row, topic_field))) continue;
-      const auto [topic, is_new] = topics.try_emplace(std::string(field_or(row, topic_field)));
-      if (is_new && network().time_left() > options().timeout / 2)
-        topic->second = leaderless_partitions(topic->first);
-      const std::string_view key = field_or(row, key_field, row.key);
-      if (key.empty() || topic->second.empty()) continue;
-      const std::int32_t partition = rd_kafka_msg_partitioner_murmur2(
-          nullptr, key.data(), key.size(), static_cast<std::int32_t>(topic->second.size()), nullptr, nullptr);
-      if (!topic->second[static_cast<std::size_t>(partition)]) continue;
-      row.fail_as(Write::State::unavailable,
-                  "topic " + topic->first + ": partition " + std::to_string(partition) + " has no leader");
-      found = true;
+      auto obstacle = obstacle_of(row, expects_locks());
+      if (obstacle) row.fail_as(obstacle->state, std::move(obstacle->error));
+      found = found || obstacle.has_value();
     }
     return found;
   }
 
-  /// By number; empty if that is unknown.
-  std::vector<bool> leaderless_partitions(const std::string& name) {
-    const Owned<rd_kafka_topic_t, rd_kafka_topic_destroy> topic(
-        rd_kafka_topic_new(producer_.get(), name.c_str(), nullptr));
-    const rd_kafka_metadata_t* metadata = nullptr;
-    const auto limit = static_cast<int>(std::min(Duration(500), options().timeout / 4).count());
-    if (!topic ||
-        rd_kafka_metadata(producer_.get(), 0, topic.get(), &metadata, limit) != RD_KAFKA_RESP_ERR_NO_ERROR)
-      return {};
-    std::vector<bool> leaderless(
-        metadata->topic_cnt == 1 ? static_cast<std::size_t>(metadata->topics->partition_cnt) : 0);
-    for (std::size_t i = 0; i < leaderless.size(); ++i) {
-      const rd_kafka_metadata_partition& one = metadata->topics->partitions[i];
-      if (const auto id = static_cast<std::size_t>(one.id); id < leaderless.size())
-        leaderless[id] = one.leader < 0;
-    }
-    rd_kafka_metadata_destroy(metadata);
-    return leaderless;
+  /// Waits a while. Then withdraws the unsent rows, if their topics fail or they have failed before.
+  Result<void> withdraw_if_blocked(std::span<Write> rows) {
+    constexpr Duration patience{2000};
+    Result<void> events = network().within(patience, [this] {
+      Result<void> taken;
+      while (taken && outstanding_ > 0 && network().wait(signal_, POLLIN)) taken = take_events();
+      return taken;
+    });
+    if (!events || outstanding_ == 0 || is_overdue()) return events;
+    refresh_topics();
+    const auto is_blocked = [this](const Write& row) {
+      return row.state != Write::State::pending || obstacle_of(row, true);
+    };
+    if (expects_locks() || std::ranges::all_of(rows, is_blocked))
+      rd_kafka_purge(producer_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING);
+    return {};
+  }
+
+  void fail_for_topic(Write& row, rd_kafka_resp_err_t code) {
+    const std::string topic(field_or(row, topic_field));
+    KafkaTopics::Obstacle obstacle = KafkaTopics::obstacle_of(topic, code);
+    row.fail_as(obstacle.state, std::move(obstacle.error));
+    topics_.note_failure(topic);
   }
 
   Result<void> produce(Write& row) {
@@ -206,6 +220,8 @@ class KafkaConnection final : public Connection {
       ++outstanding_;
     } else if (blames_record(code)) {
       row.reject(rd_kafka_err2str(code));
+    } else if (blames_topic(code)) {
+      fail_for_topic(row, code);
     } else {
       return fail(Errc::refused, "topic " + topic_ + ": " + rd_kafka_err2str(code));
     }
@@ -221,7 +237,7 @@ class KafkaConnection final : public Connection {
       rd_kafka_header_add(headers.get(), name.data(), static_cast<ssize_t>(name.size()), value.data(),
                           static_cast<ssize_t>(value.size()));
     }
-    if (topic_ != field_or(row, topic_field)) topics_.insert(topic_ = field_or(row, topic_field));
+    if (topic_ != field_or(row, topic_field)) topic_ = field_or(row, topic_field);
     const std::string_view key = field_or(row, key_field, row.key);
     const std::string_view value = field_or(row, value_field, "");
     const rd_kafka_resp_err_t code =
@@ -257,12 +273,17 @@ class KafkaConnection final : public Connection {
   /// A broker refuses a whole message set for one record, so the caller has to find which.
   void report(const rd_kafka_message_t& message) {
     --outstanding_;
+    Write& row = *static_cast<Write*>(message._private);
     if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
-      static_cast<Write*>(message._private)->state = Write::State::written;
+      row.state = Write::State::written;
+    } else if (blames_topic(message.err)) {
+      fail_for_topic(row, message.err);
     } else if (message.err == RD_KAFKA_RESP_ERR__PURGE_QUEUE) {
-      outcome_ = fail(Errc::timed_out, std::string("topic ") + rd_kafka_topic_name(message.rkt) + ": " +
-                                           timeout().value().message);
-      static_cast<Write*>(message._private)->fail_as(Write::State::unavailable, outcome_.error().message);
+      const std::string late =
+          std::string("topic ") + rd_kafka_topic_name(message.rkt) + ": " + timeout().value().message;
+      const auto obstacle = obstacle_of(row, true).value_or(KafkaTopics::Obstacle{.error = late});
+      row.fail_as(obstacle.state, obstacle.error);
+      if (is_overdue()) outcome_ = fail(Errc::timed_out, obstacle.error);
     } else if (outcome_ || !blames_record(message.err)) {
       outcome_ = fail(
           blames_record(message.err) ? Errc::invalid_argument : Errc::refused,
@@ -289,7 +310,7 @@ class KafkaConnection final : public Connection {
   const int signal_ = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
   Owned<rd_kafka_t, rd_kafka_destroy> producer_;
   Owned<rd_kafka_queue_t, rd_kafka_queue_destroy> events_;
-  std::set<std::string> topics_;
+  KafkaTopics topics_;
   std::string topic_;  ///< of the last row
   std::string last_error_;
   bool login_failed_ = false;

@@ -71,17 +71,23 @@ tl::unexpected<Error> write_error(MYSQL_STMT* statement) {
   constexpr unsigned check_violated = 3819;  // MySQL 8
   const unsigned code = mysql_stmt_errno(statement);
   if (code == ER_LOCK_DEADLOCK) return fail(deadlock, mysql_stmt_error(statement));
-  if (code == ER_LOCK_WAIT_TIMEOUT || code == ER_RECORD_FILE_FULL || code == ER_DISK_FULL)
-    return fail(partly_down, mysql_stmt_error(statement));
+  if (code == ER_LOCK_WAIT_TIMEOUT) return fail(partly_down, mysql_stmt_error(statement));
+  if (code == ER_RECORD_FILE_FULL || code == ER_DISK_FULL)
+    return fail(server_limit, mysql_stmt_error(statement));
   if (code == ER_USER_LIMIT_REACHED) return fail(Errc::unreachable, mysql_stmt_error(statement));
-  if (code == ER_OPTION_PREVENTS_STATEMENT || code == ER_READ_ONLY_MODE ||
+  // A Galera member that is out of service reports an unknown command.
+  if (code == ER_UNKNOWN_COM_ERROR || code == ER_OPTION_PREVENTS_STATEMENT || code == ER_READ_ONLY_MODE ||
       code == ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION)
     return fail(read_only, mysql_stmt_error(statement));
   const bool of_row = std::string_view(mysql_stmt_sqlstate(statement)).starts_with("23") ||
                       code == ER_TRUNCATED_WRONG_VALUE_FOR_FIELD || code == WARN_DATA_TRUNCATED ||
                       code == ER_NO_PARTITION_FOR_GIVEN_VALUE || code == check_violated ||
                       code == ER_PARSE_ERROR;
-  return of_row ? fail(Errc::invalid_argument, mysql_stmt_error(statement)) : statement_error(statement);
+  if (of_row) return fail(Errc::invalid_argument, mysql_stmt_error(statement));
+  // Compatible servers and proxies have their own codes in this range, which the library uses too.
+  if (code >= CER_MIN_ERROR && !blames_values(mysql_stmt_sqlstate(statement)))
+    return fail(server_limit, mysql_stmt_error(statement));
+  return statement_error(statement);
 }
 
 void close_without_waiting(MYSQL* handle) {
@@ -257,7 +263,8 @@ class MysqlConnection final : public Connection {
       pending->fail_as(Write::State::overloaded, done.error().message);
     const bool is_usable =
         !done && (done.error().code == Errc::refused || done.error().code == Errc::invalid_argument ||
-                  done.error().code == read_only || done.error().code == partly_down);
+                  done.error().code == read_only || done.error().code == partly_down ||
+                  done.error().code == server_limit);
     if (is_usable && groups.size() > 1 && mysql_rollback(handle_.get()) != 0)
       return fail(Errc::unreachable, mysql_error(handle_.get()));
     return done;
@@ -317,7 +324,7 @@ class MysqlConnection final : public Connection {
   /// Some errors roll back the whole transaction, and only the next answer tells.
   bool is_in_transaction(const Error& error) {
     if (error.code != Errc::refused && error.code != Errc::invalid_argument &&
-        error.code != Errc::timed_out && error.code != partly_down)
+        error.code != Errc::timed_out && error.code != partly_down && error.code != server_limit)
       return false;
     return mysql_query(handle_.get(), "do 0") == 0 && (handle_->server_status & SERVER_STATUS_IN_TRANS) != 0;
   }

@@ -40,9 +40,14 @@ tl::unexpected<Error> write_error(const PGresult* result) {
   const bool of_row = state.starts_with("23") || state.starts_with("44") || state.starts_with("54");
   const bool of_statement = state == "42601" || state == "42P02" || state == "42P08" || state == "42P18";
   const char* const message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+  // The session survives an error of this severity. 57014 is the write's own timeout.
+  const char* const severity = PQresultErrorField(result, PG_DIAG_SEVERITY_NONLOCALIZED);
+  const bool of_limit = errc_of(sqlstate) == Errc::unreachable && state != "57014" && severity != nullptr &&
+                        std::string_view(severity) == "ERROR";
   return fail(state == "40P01"                       ? deadlock
               : state == "55P03" || state == "40001" ? partly_down
               : of_row || of_statement               ? Errc::invalid_argument
+              : of_limit                             ? server_limit
                                                      : errc_of(sqlstate),
               std::string(message != nullptr ? message : "error") + " (SQLSTATE " + state + ")");
 }
@@ -87,9 +92,7 @@ class PgsqlConnection final : public Connection {
  public:
   using Connection::Connection;
 
-  Result<void> open() override {
-    return network().first_of(options().servers, std::bind_front(&PgsqlConnection::connect, this));
-  }
+  Result<void> open() override { return connect_to_any(std::bind_front(&PgsqlConnection::connect, this)); }
 
   /// The statement has no name: it costs one round trip too, and passes through PgBouncer.
   Result<Rows> run(const Query& query) override {
@@ -272,7 +275,8 @@ class PgsqlConnection final : public Connection {
       const auto result = receive();
       if (result) continue;
       const Errc code = result.error().code;
-      if (code != Errc::invalid_argument && code != Errc::refused && code != partly_down)
+      if (code != Errc::invalid_argument && code != Errc::refused && code != partly_down &&
+          code != server_limit)
         return error_of(result);
       if (code == partly_down && impatient_)
         step[0].fail_as(Write::State::unavailable, result.error().message);

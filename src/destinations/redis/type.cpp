@@ -36,6 +36,8 @@ Result<void> check_redis(const Value& config) {
   const std::int64_t database = config["database"].integer(-1);
   if (database < 0 || (type == "cluster" && database != 0))
     return bad_param("database", "expected a database number; a cluster has only database 0");
+  if (config["wait_replicas"].integer(-1) < 0)
+    return bad_param("wait_replicas", "expected a number of replicas, or 0");
   return check_database<redis_kind>(config);
 }
 
@@ -69,7 +71,8 @@ ResourceType redis_type() {
        {"single", "sentinel", "cluster"}},
       {"database", number, "0", "The database number."},
       {"sentinel", string, "", "The name of the master that the Sentinels monitor."},
-      {"sentinel_password", string, "", "The password of the Sentinels.", false, true}};
+      {"sentinel_password", string, "", "The password of the Sentinels.", false, true},
+      {"wait_replicas", number, "0", "How many replicas must confirm a write."}};
   const ActionType action{
       .name = "data_to_redis",
       .title = "Data to Redis",

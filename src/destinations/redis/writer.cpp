@@ -11,6 +11,8 @@ Result<DestinationPtr> make_redis_destination(const Setup& setup) {
   options.database = std::to_string(setup.config["database"].integer());
   options.group = setup.config["sentinel"].text();
   options.sentinel_password = setup.config["sentinel_password"].text();
+  options.tries_other_servers = options.type == "single";
+  options.wait_replicas = static_cast<std::size_t>(setup.config["wait_replicas"].integer());
   return make_database(setup, rule::redis_kind, std::move(options));
 }
 

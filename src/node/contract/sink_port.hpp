@@ -2,6 +2,7 @@
 // What the control thread needs from the shell to write to sinks.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,9 +17,11 @@ using SinkWriteId = StrongId<struct SinkWriteIdTag, std::uint64_t>;
 struct SinkWrite {
   std::uint16_t lane = 0;
   std::vector<mqtt::MessagePtr> records{};
-  /// For each record, whether later ones are written although it has failed. Empty: for none.
+  /// For each record, whether later ones are written although it has failed twice. Empty: for none.
   std::vector<bool> skippable{};
-  bool was_parked = false;  ///< the records are likely to fail again
+  bool was_parked = false;   ///< the records are likely to fail again
+  bool may_detach = false;   ///< the destination may send interim results
+  std::uint64_t serial = 0;  ///< identifies the write within its lane
 };
 
 /// Never calls back from within a call.
@@ -28,11 +31,11 @@ class SinkPort {
   /// This node runs a lane of the resource, or the resource has changed. Connects to the destination, and
   /// reports its state through Integration::set_connected() from now on.
   virtual void open(const rule::Resource& resource) = 0;
-  /// close() or open() will follow. Outstanding batches end once their running requests have ended.
-  virtual void drain(const std::string& /*resource*/) {}
+  /// The outstanding batches of one lane, or of all, end once their running requests have ended.
+  virtual void drain(const std::string& /*resource*/, std::optional<std::uint16_t> /*lane*/) {}
   virtual void close(const std::string& resource) = 0;
-  /// Writes a batch of rule::Record. A lane has one outstanding at most. Integration::written() follows
-  /// exactly once and within a bounded time, also if the resource is closed or opened again meanwhile.
+  /// Writes a batch of rule::Record. A lane has at most one without a result. Integration::written() gets
+  /// one final result within a bounded time, also if the resource is closed or opened again meanwhile.
   virtual void write(SinkWriteId id, const std::string& resource, SinkWrite batch) = 0;
 };
 

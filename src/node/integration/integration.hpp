@@ -51,6 +51,8 @@ class Integration {
   virtual void discard_backlog(std::string_view resource) = 0;
   /// For QueueControl::ask(). They cannot be requeued unless the resource is defined.
   virtual broker::Backlog dead_letters(std::string_view resource) const = 0;
+  /// Lists, retries or skips the records that block keys in this node's lanes.
+  virtual BlockingReply ask_blocking(std::string_view resource, const BlockingRequest& request, Now now) = 0;
   /// Connects again, and ends any backoff.
   virtual void restart(std::string_view resource, Now now) = 0;
 

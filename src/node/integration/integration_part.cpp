@@ -65,6 +65,10 @@ class IntegrationPart::Implementation final : public Integration {
   broker::Backlog dead_letters(std::string_view resource) const override {
     return sinks_.dead_letters(resource);
   }
+  BlockingReply ask_blocking(std::string_view resource, const BlockingRequest& request, Now now) override {
+    SinkWriter* writer = sinks_.find(resource);
+    return writer == nullptr ? BlockingReply() : writer->handle(request, now);
+  }
   void restart(std::string_view resource, Now now) override {
     if (SinkWriter* writer = sinks_.find(resource)) writer->restart(now);
   }
@@ -87,6 +91,7 @@ class IntegrationPart::Implementation final : public Integration {
   void handle(const PresenceChanged& m, Now now);
   void connect(PresencePort& presence);
 
+  Sinks& all_sinks() { return sinks_; }
   BacklogLimits& limits() { return sinks_.limits(); }
   void publish_changes(Now now);
   void tick(Now now);
@@ -313,6 +318,14 @@ void IntegrationPart::connect(PresencePort& presence) {
 }
 void IntegrationPart::handle(ToControlIntegration& m, Now now) {
   implementation_->dispatch(*m.report, now);
+}
+
+bool IntegrationPart::drain_lane(const std::string& client_id, Now now) {
+  return implementation_->all_sinks().drain_lane(client_id, now);
+}
+
+bool IntegrationPart::drain_all(Now now) {
+  return implementation_->all_sinks().drain_all(now);
 }
 
 void IntegrationPart::frame(const std::string& node, std::string_view bytes, Now) {

@@ -19,6 +19,11 @@ class IntegrationPart final : public ControlPart {
   Integration& managed();
   /// `presence` must outlive it.
   void connect(PresencePort& presence);
+  /// Polled while a session is about to move. If it is a sink's lane, the sink stops writing it. Returns
+  /// true once its running writes have ended, or half of cluster.handover_wait has passed.
+  bool drain_lane(const std::string& client_id, Now now);
+  /// The same for all lanes of a node that stops. They are not written again.
+  bool drain_all(Now now);
   void handle(ToControlIntegration& m, Now now);
   FrameOwner frames() const override { return FrameOwner::sinks; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;

@@ -33,6 +33,7 @@ class KeyRetries {
   void note(const broker::ParkRequest& request);
 
   bool empty() const { return keys_.empty(); }
+  bool has_key(broker::OrderingKey key) const { return keys_.contains(key); }
   bool is_due(TimePoint now) const { return !waiting_.empty() && now >= due_at_; }
   void retry_now() { due_at_ = {}; }
   /// Until end_write(), later records of these keys still come here.
@@ -40,19 +41,11 @@ class KeyRetries {
   void end_write(std::vector<Retry> untried);
   void pause(Duration failed_after, bool others_succeed, TimePoint now);
 
-  /// Returns since when the key's first record has been failing.
-  TimePoint note_failing(broker::OrderingKey key, TimePoint now) {
-    return failing_since_.try_emplace(key, now).first->second;
-  }
-  void end_failing(broker::OrderingKey key) { failing_since_.erase(key); }
-  void forget_failures() { failing_since_.clear(); }
-
  private:
   std::vector<Retry> waiting_;
   std::unordered_set<broker::OrderingKey> keys_;
   /// The number of each key's request, since the last batch.
   std::unordered_map<broker::OrderingKey, std::uint64_t> just_parked_;
-  std::unordered_map<broker::OrderingKey, TimePoint> failing_since_;
   std::uint64_t requests_ = 0;
   Duration pause_{0};
   TimePoint due_at_{};

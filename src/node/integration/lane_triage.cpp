@@ -8,10 +8,7 @@ namespace meshmq::node {
 
 namespace {
 
-constexpr Duration faulty_action_memory = std::chrono::minutes(1);
 constexpr Duration overtake_interval_max = std::chrono::seconds(30);
-
-constexpr Duration success_memory = std::chrono::seconds(30);
 
 bool has_fallbacks(const mqtt::Message& message) {
   rule::Record record;
@@ -22,11 +19,23 @@ bool may_block_key(rule::Outcome outcome) {
   return outcome == rule::Outcome::unavailable || outcome == rule::Outcome::overloaded;
 }
 
+/// The first failing entry with the key of `probe`, which may be that entry itself.
+const LaneEntry& first_suspect_for(const LaneEntry& probe, const std::vector<LaneEntry>& entries) {
+  const broker::OrderingKey key = rule::order_of(*probe.record);
+  return *std::ranges::find_if(entries, [&](const LaneEntry& entry) {
+    return &entry == &probe || (entry.is_suspect() && rule::order_of(*entry.record) == key);
+  });
+}
+
 }  // namespace
 
 void LaneTriage::add(broker::LentRecords lent, std::uint64_t parks_seen) {
   retries_.receive(lent, parks_seen, settled_.dropped);
-  for (mqtt::MessagePtr& record : lent.records) entries_.push_back({std::move(record)});
+  std::vector<broker::ParkRequest> requests;
+  for (mqtt::MessagePtr& record : lent.records) {
+    if (detached_.empty() || !detached_.hold(record, requests)) entries_.push_back({std::move(record)});
+  }
+  for (broker::ParkRequest& one : requests) request(std::move(one));
 }
 
 void LaneTriage::start_over() {
@@ -37,7 +46,8 @@ void LaneTriage::start_over() {
   evidence_.rejecting_since.reset();
   evidence_.faulty_actions.clear();
   evidence_.action_success.clear();
-  retries_.forget_failures();
+  blocking_.reset_times();
+  divisions_[0] = divisions_[1] = {};
   retry_now();
 }
 
@@ -73,23 +83,31 @@ std::optional<SinkWrite> LaneTriage::next(TimePoint now) {
   review(now);
   if (now < resume_at_) return std::nullopt;
   // The two kinds of writes take turns.
-  if (std::exchange(writes_retries_, false) || !retries_.is_due(now)) choose(now);
-  if (!is_writing() && retries_.is_due(now)) {
-    writes_retries_ = true;
+  const bool retries_are_due = retries_.is_due(now) && !detached_.has_retries();
+  if (std::exchange(write_.of_retries, false) || !retries_are_due) choose(now);
+  if (!is_writing() && retries_are_due) {
+    write_.of_retries = true;
     take_retries();
     choose_batch([](const Entry& entry) { return entry.was_parked; });
   }
-  if (!is_writing()) return std::nullopt;
-  began_ = ++evidence_.clock;
-  success_before_ = evidence_.success;
-  healthy_before_ = evidence_.streak == 0;
-  began_at_ = now;
-  SinkWrite write{.was_parked = writes_retries_};
+  return is_writing() ? std::optional(begin_write(now)) : std::nullopt;
+}
+
+SinkWrite LaneTriage::begin_write(TimePoint now) {
+  write_ = {++evidence_.clock, evidence_.success, evidence_.streak == 0, write_.of_retries, now};
+  SinkWrite write{.was_parked = write_.of_retries,
+                  .may_detach = write_.of_retries || step_ != Step::probe,
+                  .serial = write_.began};
+  const bool may_skip = !evidence_.faulty_actions.empty() && step_ != Step::retry;
   write.records.reserve(writing_.size());
-  for (const std::size_t index : writing_) write.records.push_back(entries_[index].record);
-  if (evidence_.faulty_actions.empty() || step_ == Step::retry) return write;
-  for (const mqtt::MessagePtr& record : write.records)
-    write.skippable.push_back(evidence_.faulty_actions.contains(rule::action_key(*record)));
+  for (const std::size_t index : writing_) {
+    Entry& entry = entries_[index];
+    write.records.push_back(entry.record);
+    entry.skippable = may_skip && evidence_.has_known_fault(*entry.record) && !lacks_room(*entry.record);
+    if (may_skip) write.skippable.push_back(entry.skippable);
+    // Until another record has succeeded, retries and probes must take turns.
+    if (entry.failure && evidence_.success < entry.failure->last) write.may_detach = false;
+  }
   return write;
 }
 
@@ -98,17 +116,32 @@ void LaneTriage::take_retries() {
     entries_.push_back({std::move(one.record), nullptr, one.attempts, true});
 }
 
+/// A key that now has another kind of failure stays here for comparison.
+void LaneTriage::return_retries() {
+  std::unordered_set<broker::OrderingKey> suspects;
+  std::vector<KeyRetries::Retry> untried;
+  for (Entry& entry : entries_) {
+    if (!std::exchange(entry.was_parked, false)) continue;
+    if (entry.is_suspect()) suspects.insert(rule::order_of(*entry.record));
+    if (!entry.failure && !suspects.contains(rule::order_of(*entry.record)))
+      untried.push_back({std::exchange(entry.record, {}), entry.attempts});
+  }
+  retries_.end_write(std::move(untried));
+}
+
 /// Applies what all lanes have learned to the earlier failures.
 void LaneTriage::review(TimePoint now) {
-  std::erase_if(evidence_.faulty_actions, [&](const auto& action) { return action.second <= now; });
+  std::erase_if(evidence_.faulty_actions, [&](const auto& action) { return action.second.until <= now; });
   for (Entry& entry : entries_) {
     if (!entry.failure) continue;
     Failure& failure = *entry.failure;
     if (!failure.others_succeed_since && evidence_.success_began > failure.first)
       failure.others_succeed_since = now;
-    if (failure.first <= evidence_.general_failure || evidence_.dead_letters_full) failure.doomed = false;
-    if (failure.doomed && (failure.others_succeed_since || now >= failure.since + rejection_wait))
-      set_aside(entry, now);
+    if (failure.doomed && (failure.first <= evidence_.general_failure || lacks_room(*entry.record)))
+      failure.doomed = false;
+    if (!failure.doomed || (!failure.others_succeed_since && now < failure.since + rejection_wait)) continue;
+    if (failure.others_succeed_since) evidence_.note_fault(entry, now);
+    set_aside(entry, std::move(failure.why));
   }
   std::erase_if(entries_, [](const Entry& entry) { return !entry.record; });
 }
@@ -133,12 +166,13 @@ void LaneTriage::choose(TimePoint now) {
 }
 
 void LaneTriage::choose_batch(const std::function<bool(const Entry&)>& fits) {
+  const std::size_t limit = std::min<std::size_t>(evidence_.options.batch_size, division().limit());
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     if (!fits(entries_[i])) continue;
     writing_.push_back(i);
     bytes += entries_[i].record->footprint();
-    if (writing_.size() >= evidence_.options.batch_size || bytes >= batch_bytes_max) return;
+    if (writing_.size() >= limit || bytes >= batch_bytes_max) return;
   }
 }
 
@@ -183,26 +217,104 @@ void LaneTriage::choose_probe(std::size_t oldest, TimePoint now) {
 }
 
 /// A probe directly follows a failed retry, so it breaks a client's order only if the destination recovers
-/// between the two. That would be likely with one that hangs.
+/// between the two. That would be likely with one that hangs, so such a record is passed only after the
+/// resource's own give_up_after, or a day.
 bool LaneTriage::may_overtake(const Entry& oldest, TimePoint now) const {
   const Failure& failure = *oldest.failure;
-  if (failure.outcome == rule::Outcome::unanswered || now < overtake_at_) return false;
-  if (counts_as_rejected(oldest)) return true;
+  if (now < overtake_at_) return false;
+  if (failure.outcome == rule::Outcome::unanswered) {
+    const Duration limit = evidence_.options.give_up_after.value_or(std::chrono::hours(24));
+    if (!blocking_.has_failed_for(*oldest.record, limit, now)) return false;
+  } else if (failure.outcome == rule::Outcome::rejected || evidence_.has_known_fault(*oldest.record)) {
+    return true;
+  }
   return now >= (failure.others_succeed_since ? *failure.others_succeed_since + patience_with(oldest)
                                               : failure.since + patience);
 }
 
 Duration LaneTriage::patience_with(const Entry& entry) const {
-  if (has_fallbacks(*entry.record) || evidence_.is_orphan(*entry.record)) return patience;
+  if (has_fallbacks(*entry.record) || evidence_.is_orphan(*entry.record) ||
+      evidence_.faulty_actions.contains(rule::action_key(*entry.record)))
+    return patience;
   const auto action = evidence_.action_success.find(rule::action_key(*entry.record));
   return action != evidence_.action_success.end() && action->second > entry.failure->first ? record_patience
                                                                                            : action_patience;
 }
 
+bool LaneTriage::lacks_room(const mqtt::Message& record) const {
+  return (evidence_.dead_letters_full && !has_fallbacks(record)) ||
+         refused_actions_.contains(rule::action_key(record));
+}
+
 // ---------------------------------------------------------------- what a result means
 
 void LaneTriage::settle(rule::BatchResult result, TimePoint now) {
+  write_.lane_time = std::chrono::duration_cast<Duration>(now - write_.began_at);
+  if (result.running.empty()) {
+    const bool has_parked = apply(std::move(result), now);
+    write_.of_retries ? plan_retries(has_parked, now) : plan(has_parked, now);
+  } else {
+    detach(std::move(result));
+  }
+  settle_detached(now);
+}
+
+void LaneTriage::settle(std::uint64_t serial, rule::BatchResult result, TimePoint now) {
+  if (is_writing() && serial == write_.began) return settle(std::move(result), now);
+  detached_.update(serial, std::move(result));
+  // The entries must keep their indexes during a write.
+  if (!is_writing()) settle_detached(now);
+}
+
+void LaneTriage::detach(rule::BatchResult result) {
+  if (write_.of_retries) take_retries();
+  detached_.detach(write_, writing_, entries_);
+  detached_.update(write_.began, std::move(result));
+  if (write_.of_retries) return return_retries();
+  step_ = Step::bypass;
+}
+
+void LaneTriage::settle_detached(TimePoint now) {
+  while (std::optional<DetachedWrites::Part> part = detached_.take_ended(entries_)) {
+    if (part->indexes.empty()) continue;
+    const LaneWrite last = std::exchange(write_, part->write);
+    writing_ = std::move(part->indexes);
+    const bool has_parked = apply(std::move(part->result), now);
+    if (write_.of_retries) {
+      // Retries that have waited in vain for a connection say nothing about the destination.
+      const bool was_interrupted = interrupted_;
+      plan_retries(has_parked, now);
+      interrupted_ = interrupted_ && was_interrupted;
+    } else {
+      step_ = Step::in_order;
+      plan(has_parked, now);
+      // Other keys may have begun to fail meanwhile.
+      step_ = Step::bypass;
+    }
+    write_ = last;
+  }
+  writing_.clear();
+  review(now);
+}
+
+/// Adjusts the size of writes. A lasting refusal of a single record becomes that record's own failure.
+void LaneTriage::divide(rule::BatchResult& result) {
+  if (std::ranges::find(result.outcomes, rule::Outcome::written) != result.outcomes.end())
+    return result.accepted_size == 0 ? division().accepted(writing_.size())
+                                     : division().accepted_in_pieces(result.accepted_size);
+  if (!result.refusal || !result.rejections.empty()) return;
+  const bool is_overload = std::ranges::count(result.outcomes, rule::Outcome::overloaded) != 0;
+  const Entry& first = entries_[writing_[0]];
+  const bool fails_again = writing_.size() == 1 && (first.failure || first.attempts.deliveries != 0);
+  if (!division().refused(writing_.size(), is_overload) && !fails_again) return;
+  if (!is_overload) result.outcomes[0] = rule::Outcome::unanswered;
+  result.rejections.push_back(*result.refusal);
+}
+
+/// Returns whether single keys have held up the write.
+bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
   result.outcomes.resize(writing_.size(), rule::Outcome::retry);
+  divide(result);
   std::ranges::sort(result.rejections, {}, &rule::BatchResult::Rejection::index);
   auto why = result.rejections.begin();
   Blocked blocked;
@@ -216,51 +328,82 @@ void LaneTriage::settle(rule::BatchResult result, TimePoint now) {
     const bool is_explained = why != result.rejections.end() && why->index == i;
     if (outcome == rule::Outcome::written) {
       note_success(entry, now);
+    } else if (outcome == rule::Outcome::overloaded && !is_explained) {
+      // Nothing points to this record, but an operator may know better and skip it.
+      if (i == 0)
+        blocking_.note(*entry.record, result.refusal.value_or(rule::BatchResult::Rejection{0, result.error}));
+      settle_one(entry, rule::Outcome::retry, {}, blocked, now);
     } else if (outcome != rule::Outcome::retry || !is_partial) {
       settle_one(entry, outcome, is_explained ? std::move(*why) : rule::BatchResult::Rejection{}, blocked,
                  now);
     }
   }
-  if (writes_retries_) take_retries();
-  if (!blocked.empty() && !writes_retries_ && evidence_.success < began_ && backoff_ == backoff_max)
+  if (write_.of_retries) take_retries();
+  if (!blocked.empty() && !write_.of_retries && evidence_.success < write_.began && backoff_ == backoff_max)
     block_untried(blocked);
   if (!blocked.empty()) park(blocked, now);
-  writes_retries_ ? plan_retries(!blocked.empty(), now) : plan(!blocked.empty() || is_partial, now);
-  writing_.clear();
-  review(now);
+  return !blocked.empty() || (is_partial && !write_.of_retries);
 }
 
 void LaneTriage::settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResult::Rejection why,
                             Blocked& blocked, TimePoint now) {
-  using enum rule::Outcome;
-  if ((outcome != rejected || evidence_.dead_letters_full) && entry.record->qos() == mqtt::QoS::at_most_once)
+  if (outcome != rule::Outcome::retry) entry.record = evidence_.with_fallbacks(entry.record);
+  const FailureFacts facts = facts_of(entry, outcome, now);
+  const Remedy remedy = remedy_for(outcome, facts);
+  if (remedy == Remedy::repeat) return;
+  if (remedy == Remedy::drop) {
+    blocking_.erase(*entry.record);
     return settled_.dropped.push_back(std::exchange(entry, {}).record);
-  // Overload that is reported for the record itself may be a limit for its key.
-  if (outcome == retry || (outcome == overloaded && why.error.empty())) return;
-  entry.record = evidence_.with_fallbacks(entry.record);
-  if (outcome == overloaded || must_wait(entry, outcome)) {
-    const broker::OrderingKey key = rule::order_of(*entry.record);
-    if (outcome == overloaded || !is_overdue(entry, now))
-      return (void)blocked.emplace(key, std::move(why.error));
-    // The key's own next records may be all that there is to compare this one with.
-    if (entry.was_parked) request({.key = key, .resumes = true});
   }
-  note_failure(entry, outcome == unavailable ? failed : outcome, std::move(why), now);
+  const broker::OrderingKey key = rule::order_of(*entry.record);
+  const bool blocks_key = step_ != Step::probe || &first_suspect_for(entry, entries_) == &entry;
+  if (remedy == Remedy::park) {
+    if (!blocked.emplace(key, why.error).second || !blocks_key) return;
+    std::optional<TimePoint>& since = blocking_.note(*entry.record, why).failing_since;
+    if (!since && outcome != rule::Outcome::overloaded && (facts & fact::no_room) == 0) since = now;
+    return;
+  }
+  if ((facts & fact::skipped) != 0) return set_aside(entry, std::move(why));
+  // The key's own next records may be all that there is to compare this one with.
+  if (entry.was_parked && remedy == Remedy::compare) request({.key = key, .resumes = true});
+  if (remedy == Remedy::compare && blocks_key) blocking_.note(*entry.record, why);
+  evidence_.note_failure(entry, outcome == rule::Outcome::unavailable ? rule::Outcome::failed : outcome,
+                         std::move(why), now);
+  entry.failure->doomed = remedy == Remedy::set_aside_soon;
+  if (remedy != Remedy::set_aside) return;
+  evidence_.note_fault(entry, now);
+  set_aside(entry, std::move(entry.failure->why));
 }
 
-/// Otherwise it is compared with other records, and may be set aside.
-bool LaneTriage::must_wait(const Entry& entry, rule::Outcome outcome) const {
-  const bool is_outage = outcome == rule::Outcome::unavailable || outcome == rule::Outcome::unanswered;
-  if ((!is_outage && !evidence_.dead_letters_full) || has_fallbacks(*entry.record)) return false;
-  return evidence_.dead_letters_full || !evidence_.is_orphan(*entry.record);
+FailureFacts LaneTriage::facts_of(const Entry& entry, rule::Outcome outcome, TimePoint now) const {
+  const mqtt::Message& record = *entry.record;
+  FailureFacts facts = record.qos() == mqtt::QoS::at_most_once ? fact::qos0 : 0;
+  // Most records of a failed batch have this outcome, for which nothing else matters.
+  if (outcome == rule::Outcome::retry) return facts;
+  const auto add = [&facts](FailureFacts one, bool is_true) { facts |= is_true ? one : 0; };
+  const BlockingRecords::Blocker* blocker = blocking_.find(record);
+  const Duration give_up_after = evidence_.options.give_up_after.value_or(evidence_.default_give_up_after);
+  add(fact::has_fallback, has_fallbacks(record));
+  add(fact::orphan, evidence_.is_orphan(record));
+  add(fact::skipped, blocker != nullptr && blocker->skipped);
+  add(fact::no_room, lacks_room(record));
+  add(fact::first_failure, !entry.failure);
+  add(fact::known_fault, entry.skippable || (entry.failure && evidence_.has_known_fault(record)));
+  add(fact::past_reject_after, is_past_reject_after(entry, outcome, now));
+  // A failing probe must not park the key of an overdue record again.
+  const Entry& first = step_ == Step::probe ? first_suspect_for(entry, entries_) : entry;
+  add(fact::past_give_up_after, blocking_.has_failed_for(*first.record, give_up_after, now));
+  if (!entry.failure || !entry.failure->others_succeed_since) return facts;
+  add(fact::others_succeed, write_.healthy_before || write_.success_before >= entry.failure->last);
+  add(fact::past_patience, now >= *entry.failure->others_succeed_since + patience_with(entry));
+  return facts;
 }
 
-/// Whether the record's key has been failing for give_up_after, counted from the first call.
-bool LaneTriage::is_overdue(const Entry& entry, TimePoint now) {
-  if (evidence_.dead_letters_full) return false;
-  const TimePoint since = retries_.note_failing(rule::order_of(*entry.record), now);
-  return now > since && std::chrono::duration_cast<Duration>(now - since) >=
-                            evidence_.options.give_up_after.value_or(evidence_.default_give_up_after);
+bool LaneTriage::is_past_reject_after(const Entry& entry, rule::Outcome outcome, TimePoint now) const {
+  const Duration limit = evidence_.options.reject_after;
+  if (outcome != rule::Outcome::rejected)
+    return entry.failure && now >= entry.failure->since + std::max(limit, patience);
+  return limit == Duration(0) || (evidence_.rejecting_since && now >= *evidence_.rejecting_since + limit);
 }
 
 /// Several writes in a row have achieved nothing, so the same actions would fail for other keys too. This
@@ -294,7 +437,7 @@ void LaneTriage::park(const Blocked& blocked, TimePoint now) {
     }
     broker::ParkRequest& one = requests[found->first];
     if (one.records.empty()) {
-      if (++own.attempts.deliveries == 1) first_parked_ = began_;
+      if (++own.attempts.deliveries == 1) first_parked_ = write_.began;
       if (others_succeed) ++own.attempts.failures;
       one = {found->first,
              {},
@@ -314,74 +457,16 @@ void LaneTriage::request(broker::ParkRequest request) {
 }
 
 void LaneTriage::note_success(Entry& entry, TimePoint now) {
-  evidence_.success = ++evidence_.clock;
-  evidence_.healthy_until = now + success_memory;
-  if (auto& actions = evidence_.action_success; !actions.empty()) {
-    if (const auto own = actions.find(rule::action_key(*entry.record)); own != actions.end())
-      own->second = evidence_.success;
-  }
-  evidence_.success_began = std::max(evidence_.success_began, began_);
-  evidence_.streak = 0;
-  evidence_.rejecting_since.reset();
-  if (entry.attempts.deliveries != 0) retries_.end_failing(rule::order_of(*entry.record));
+  evidence_.note_success(entry, write_, now);
+  if (!blocking_.empty()) blocking_.erase(*entry.record);
   settled_.written.push_back(std::exchange(entry, {}).record);
 }
 
-void LaneTriage::note_failure(Entry& entry, rule::Outcome outcome, rule::BatchResult::Rejection why,
-                              TimePoint now) {
-  const std::uint64_t stamp = ++evidence_.clock;
-  const bool is_first = !entry.failure;
-  if (is_first) entry.failure = std::make_unique<Failure>(Failure{.first = stamp, .since = now});
-  Failure& failure = *entry.failure;
-  if (outcome != rule::Outcome::rejected)
-    evidence_.action_success.try_emplace(rule::action_key(*entry.record), 0);
-  failure.outcome = outcome;
-  failure.why = std::move(why);
-  failure.doomed = is_first && counts_as_rejected(entry) && !evidence_.dead_letters_full;
-  if (is_first && ++evidence_.streak > SinkEvidence::streak_max) evidence_.general_failure = stamp;
-  if (evidence_.streak > SinkEvidence::streak_max && outcome == rule::Outcome::rejected &&
-      !evidence_.rejecting_since)
-    evidence_.rejecting_since = now;
-  if (is_proven_bad(entry, now) || has_waited_enough(entry, now)) return set_aside(entry, now);
-  failure.last = stamp;
-}
-
-/// It has failed before and after another record was written, and nothing points to an outage since.
-bool LaneTriage::is_proven_bad(const Entry& entry, TimePoint now) const {
-  const Failure& failure = *entry.failure;
-  if (!failure.others_succeed_since || (!healthy_before_ && success_before_ < failure.last)) return false;
-  return counts_as_rejected(entry) || now >= *failure.others_succeed_since + patience_with(entry);
-}
-
-/// Without this, more bad records in a row than it can look beyond would block the lane for ever.
-bool LaneTriage::has_waited_enough(const Entry& entry, TimePoint now) const {
-  const Duration limit = evidence_.options.reject_after;
-  if (entry.failure->outcome == rule::Outcome::rejected) {
-    return limit == Duration(0) || entry.record->qos() == mqtt::QoS::at_most_once ||
-           has_fallbacks(*entry.record) ||
-           (evidence_.rejecting_since && now >= *evidence_.rejecting_since + limit);
-  }
-  if (entry.failure->outcome != rule::Outcome::failed) return false;
-  return (counts_as_rejected(entry) || now >= entry.failure->since + std::max(limit, patience)) &&
-         evidence_.is_orphan(*entry.record);
-}
-
-bool LaneTriage::counts_as_rejected(const Entry& entry) const {
-  return entry.failure->outcome == rule::Outcome::rejected ||
-         (entry.failure->outcome == rule::Outcome::failed &&
-          evidence_.faulty_actions.contains(rule::action_key(*entry.record)));
-}
-
-void LaneTriage::set_aside(Entry& entry, TimePoint now) {
-  auto [record, failure, attempts, was_parked] = std::exchange(entry, {});
-  if (attempts.deliveries != 0) {
-    first_parked_ = 0;
-    retries_.end_failing(rule::order_of(*record));
-  }
-  if (failure->outcome == rule::Outcome::failed && (!failure->doomed || failure->others_succeed_since))
-    evidence_.faulty_actions[rule::action_key(*record)] = now + faulty_action_memory;
+void LaneTriage::set_aside(Entry& entry, rule::BatchResult::Rejection why) {
+  if (entry.attempts.deliveries != 0) first_parked_ = 0;
+  blocking_.erase(*entry.record);
   settled_.set_aside.push_back(
-      {std::move(record), std::move(failure->why.error), std::move(failure->why.record)});
+      {std::exchange(entry, {}).record, std::move(why.error), std::move(why.record)});
 }
 
 void LaneTriage::back_off(TimePoint& until, TimePoint now) {
@@ -389,7 +474,6 @@ void LaneTriage::back_off(TimePoint& until, TimePoint now) {
   until = now + backoff_;
 }
 
-/// A key that now has another kind of failure stays here for comparison.
 void LaneTriage::plan_retries(bool has_parked, TimePoint now) {
   const auto is_untried = [this](std::size_t index) {
     return entries_[index].record && !entries_[index].failure;
@@ -397,17 +481,8 @@ void LaneTriage::plan_retries(bool has_parked, TimePoint now) {
   interrupted_ = std::ranges::all_of(writing_, is_untried);
   if (interrupted_) settled_.retried += writing_.size();
   const bool others_succeed = evidence_.success > std::exchange(last_retries_, evidence_.clock);
-  if (has_parked || interrupted_)
-    retries_.pause(std::chrono::duration_cast<Duration>(now - began_at_), others_succeed, now);
-  std::unordered_set<broker::OrderingKey> suspects;
-  std::vector<KeyRetries::Retry> untried;
-  for (Entry& entry : entries_) {
-    if (!std::exchange(entry.was_parked, false)) continue;
-    if (entry.is_suspect()) suspects.insert(rule::order_of(*entry.record));
-    if (!entry.failure && !suspects.contains(rule::order_of(*entry.record)))
-      untried.push_back({std::exchange(entry.record, {}), entry.attempts});
-  }
-  retries_.end_write(std::move(untried));
+  if (has_parked || interrupted_) retries_.pause(write_.lane_time, others_succeed, now);
+  return_retries();
 }
 
 /// Chooses the next step from what the write has left.
@@ -416,7 +491,7 @@ void LaneTriage::plan(bool has_parked, TimePoint now) {
   bool refused = false;
   for (const std::size_t index : writing_) {
     Failure* const failure = entries_[index].failure.get();
-    const bool has_failed = failure != nullptr && failure->last > began_;
+    const bool has_failed = failure != nullptr && failure->last > write_.began;
     if (has_failed && !failure->others_succeed_since && evidence_.success > failure->last)
       failure->others_succeed_since = now;
     if (!entries_[index].record ||
@@ -426,7 +501,7 @@ void LaneTriage::plan(bool has_parked, TimePoint now) {
     refused = refused || has_failed;
   }
   settled_.retried += left;
-  const bool progress = has_parked ? evidence_.success > began_ : left < writing_.size();
+  const bool progress = has_parked ? evidence_.success > write_.began : left < writing_.size();
   const bool is_front = step_ == Step::in_order || step_ == Step::retry;
   interrupted_ = left != 0 && !refused && !has_parked;
   if (is_front && progress) backoff_ = Duration(0);
@@ -443,6 +518,59 @@ void LaneTriage::plan(bool has_parked, TimePoint now) {
     const bool lacks_comparison = evidence_.success < std::exchange(last_retry_, evidence_.clock);
     step_ = step_ == Step::retry && lacks_comparison ? Step::probe : Step::bypass;
   }
+}
+
+// ---------------------------------------------------------------- operators
+
+std::string_view LaneTriage::lack_of_room(std::optional<std::uint64_t> action) const {
+  if (evidence_.dead_letters_full) return "max_dead_letter_bytes is reached";
+  const auto refused = action ? refused_actions_.find(*action) : refused_actions_.begin();
+  return refused == refused_actions_.end() ? std::string_view() : to_string(refused->second);
+}
+
+void LaneTriage::handle(const BlockingRequest& asked, BlockingReply& reply) {
+  const std::vector<BlockingRecords::Blocker*> selected = blocking_.select(asked);
+  for (BlockingRecords::Blocker* blocker : selected) {
+    if (asked.action == BlockingRequest::Action::skip) {
+      if (const std::string_view why = lack_of_room(blocker->action); !why.empty()) {
+        reply.refusal = why;
+        continue;
+      }
+      blocking_.skip(*blocker);
+    }
+    if (++reply.count <= BlockingReply::listed_max) reply.listed.push_back(blocker->shown);
+  }
+  if (asked.action == BlockingRequest::Action::show || selected.empty()) return;
+  retry_now();
+  recall(selected);
+}
+
+/// Ends the delay of those whose keys are parked.
+void LaneTriage::recall(const std::vector<BlockingRecords::Blocker*>& blockers) {
+  std::unordered_set<broker::OrderingKey> here;
+  for (const Entry& entry : entries_) here.insert(rule::order_of(*entry.record));
+  for (const BlockingRecords::Blocker* one : blockers) {
+    if (here.contains(one->key) || retries_.has_key(one->key) || detached_.has_key(one->key)) continue;
+    const BlockingRecord& shown = one->shown;
+    request({one->key,
+             {},
+             {.deliveries = shown.attempts},
+             Duration(0),
+             {shown.client, shown.error, shown.attempts}});
+  }
+}
+
+void LaneTriage::set_aside_skipped() {
+  if (!blocking_.has_skipped() || is_writing()) return;
+  take_retries();
+  for (Entry& entry : entries_) {
+    const BlockingRecords::Blocker* blocker = blocking_.find(*entry.record);
+    if (blocker == nullptr || !blocker->skipped || lacks_room(*entry.record)) continue;
+    set_aside(entry, {0, blocker->shown.error, blocker->shown.description});
+    interrupted_ = false;
+  }
+  return_retries();
+  std::erase_if(entries_, [](const Entry& entry) { return !entry.record; });
 }
 
 }  // namespace meshmq::node

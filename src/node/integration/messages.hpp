@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "broker/contract/messages/publish_refusal.hpp"
 #include "broker/contract/ports.hpp"
 #include "mqtt/event.hpp"
 #include "mqtt/message.hpp"
@@ -111,6 +112,8 @@ struct RulesCounted {
   std::vector<std::pair<std::string, RuleCounters>> rules;
   std::map<std::string, std::uint64_t, std::less<>> dropped;  ///< by resource
 };
+/// By rule::action_key().
+using RefusedActions = std::map<std::uint64_t, broker::PublishRefusal>;
 struct LaneState {
   std::string lane;
   std::size_t records = 0;
@@ -118,6 +121,7 @@ struct LaneState {
   WallMillis oldest_at = 0;  ///< 0: unknown, or empty
   bool storing_dead_letters = false;
   broker::ParkedSummary parked{};
+  RefusedActions refused_actions{};  ///< whose dead letters or fallbacks are waiting for room
 
   friend bool operator==(const LaneState&, const LaneState&) = default;
 };

@@ -13,6 +13,8 @@ namespace {
 constexpr Duration running_write_wait = std::chrono::seconds(30);
 /// Shorter, because the change may be what ends a write that hangs.
 constexpr Duration running_write_wait_after_change = std::chrono::seconds(10);
+/// A lane that has not left continues this long after the last request to drain it.
+constexpr Duration drain_lifetime = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -50,11 +52,11 @@ void SinkWriter::restart(Now now) {
 void SinkWriter::reopen_within(Duration wait, Now now) {
   reopen_by_ = std::min(reopen_by_.value_or(TimePoint::max()), now.mono + wait);
   reopen_if_due(now);
-  if (reopen_by_) context_.port->drain(status_.id);
+  if (reopen_by_) context_.port->drain(status_.id, std::nullopt);
 }
 
 void SinkWriter::reopen_if_due(Now now) {
-  const auto is_writing = [](const auto& lane) { return lane.second.triage.is_writing(); };
+  const auto is_writing = [](const auto& lane) { return lane.second.triage.has_running_writes(); };
   if (!reopen_by_ || (now.mono < *reopen_by_ && std::ranges::any_of(lanes_, is_writing))) return;
   reopen_by_.reset();
   if (!resource_) return context_.port->close(status_.id);
@@ -70,8 +72,8 @@ void SinkWriter::set_dead_letters_full(bool full) {
 }
 
 bool SinkWriter::is_failing() const {
-  return is_running() && (unreachable_ || std::ranges::any_of(lanes_, [](const auto& lane) {
-                            return lane.second.triage.is_failing();
+  return is_running() && (unreachable_ || std::ranges::any_of(lanes_, [this](const auto& lane) {
+                            return lane.second.triage.is_failing() && !draining_.contains(lane.first);
                           }));
 }
 
@@ -81,6 +83,14 @@ SinkStatus SinkWriter::status() const {
     result.state = is_failing() ? SinkState::failing
                    : connected_ ? SinkState::connected
                                 : SinkState::connecting;
+  for (const auto& [name, lane] : lanes_) {
+    const std::string_view why = lane.triage.lack_of_room(std::nullopt);
+    if (why.empty()) continue;
+    result.problem =
+        "failing records wait for room among the dead letters or in a fallback: " + std::string(why);
+    result.last_error += (result.last_error.empty() ? "" : "; ") + result.problem;
+    break;
+  }
   return result;
 }
 
@@ -111,6 +121,7 @@ void SinkWriter::write(LaneBatch batch, Now now) {
   if (std::exchange(lane.lease, batch.lease) != batch.lease) {
     lane.batches = 0;
     lane.triage.begin_lease();
+    lane.triage.set_refused_actions(refused_actions_[batch.lane]);
   }
   if (!is_running() || lane.given_up) return give_up(batch.lane);
   lane.has_asked = false;
@@ -120,7 +131,8 @@ void SinkWriter::write(LaneBatch batch, Now now) {
 }
 
 void SinkWriter::advance(const std::string& name, Lane& lane, Now now) {
-  if (!lane.given_up && !reopen_by_ && now.mono >= paused_until_) {
+  lane.triage.set_aside_skipped();
+  if (!lane.given_up && !reopen_by_ && !draining_.contains(name) && now.mono >= paused_until_) {
     if (std::optional<SinkWrite> batch = lane.triage.next(now.mono)) send(name, *std::move(batch));
   }
   report_progress(name, lane, now);
@@ -130,11 +142,11 @@ void SinkWriter::send(const std::string& lane, SinkWrite batch) {
   batch.lane = broker::index_of_lane(lane);
   context_.corrections.apply(status_.id, batch.records);
   const SinkWriteId id(++context_.last_write.value);
-  context_.writes.emplace(id, lane);
+  context_.writes.try_emplace(id, lane, batch.serial);
   context_.port->write(id, status_.id, std::move(batch));
 }
 
-void SinkWriter::written(const std::string& lane, rule::BatchResult result, Now now) {
+void SinkWriter::written(const std::string& lane, std::uint64_t serial, rule::BatchResult result, Now now) {
   constexpr Duration pause_max = std::chrono::hours(1);
   Lane& state = lanes_.at(lane);
   const auto is_answered = [](rule::Outcome outcome) { return outcome != rule::Outcome::retry; };
@@ -152,7 +164,7 @@ void SinkWriter::written(const std::string& lane, rule::BatchResult result, Now 
     result.pause = std::max(result.pause, overload_pause_);
   }
   paused_until_ = std::max(paused_until_, now.mono + std::min(result.pause, pause_max));
-  state.triage.settle(std::move(result), now.mono);
+  state.triage.settle(serial, std::move(result), now.mono);
   reopen_if_due(now);
   advance(lane, state, now);
   if (state.given_up) give_up(lane);
@@ -203,13 +215,41 @@ void SinkWriter::give_up(const std::string& lane) {
   const auto it = lanes_.find(lane);
   if (it == lanes_.end()) return;
   it->second.given_up = true;
-  if (it->second.triage.is_writing()) return;
+  if (it->second.triage.has_running_writes()) return;
   released_[lane] = it->second.lease;
   context_.answer({.lane = lane, .lease = it->second.lease, .released = true});
   lanes_.erase(it);
 }
 
+void SinkWriter::set_refused_actions(const std::string& lane, const RefusedActions& actions) {
+  refused_actions_[lane] = actions;
+  if (const auto it = lanes_.find(lane); it != lanes_.end()) it->second.triage.set_refused_actions(actions);
+}
+
+BlockingReply SinkWriter::handle(const BlockingRequest& request, Now now) {
+  BlockingReply reply;
+  for (auto& [name, lane] : lanes_) {
+    if (!lane.given_up) lane.triage.handle(request, reply);
+  }
+  if (request.action == BlockingRequest::Action::show) return reply;
+  if (reply.count != 0) paused_until_ = now.mono;
+  if (reply.count != 0 && request.action == BlockingRequest::Action::skip)
+    context_.log.warning("sink '{}': an operator has skipped {} records", status_.id, reply.count);
+  tick(now);
+  return reply;
+}
+
+bool SinkWriter::drain(const std::string& lane, Duration wait, Now now) {
+  const auto [state, is_new] = draining_.try_emplace(lane, Drain{now.mono});
+  state->second.until = now.mono + drain_lifetime;
+  const auto it = lanes_.find(lane);
+  if (it == lanes_.end() || !it->second.triage.has_running_writes()) return true;
+  if (is_new) context_.port->drain(status_.id, broker::index_of_lane(lane));
+  return now.mono >= state->second.since + wait;
+}
+
 void SinkWriter::tick(Now now) {
+  std::erase_if(draining_, [&](const auto& one) { return one.second.until <= now.mono; });
   reopen_if_due(now);
   for (auto& [name, lane] : lanes_) advance(name, lane, now);
 }

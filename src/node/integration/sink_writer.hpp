@@ -26,7 +26,8 @@ struct SinkContext {
   std::function<void(LaneProgress)> answer{};
   SinkPort* port = nullptr;
   SinkWriteId last_write{};
-  std::map<SinkWriteId, std::string> writes{};  ///< the lane of each outstanding write
+  /// The lane and the SinkWrite::serial of each outstanding write.
+  std::map<SinkWriteId, std::pair<std::string, std::uint64_t>> writes{};
 };
 
 /// Thread rule: one owner.
@@ -49,7 +50,12 @@ class SinkWriter {
   SinkStatus& counters() { return status_; }
 
   void write(LaneBatch batch, Now now);
-  void written(const std::string& lane, rule::BatchResult result, Now now);
+  void written(const std::string& lane, std::uint64_t serial, rule::BatchResult result, Now now);
+  void set_refused_actions(const std::string& lane, const RefusedActions& actions);
+  BlockingReply handle(const BlockingRequest& request, Now now);
+  /// Ends the lane's writes, and begins none for as long as the call is repeated. Returns true once their
+  /// results are on the way to the worker, or `wait` has passed since the first call.
+  bool drain(const std::string& lane, Duration wait, Now now);
   /// The lane has left this node or was discarded, so its batch must not be written again.
   void give_up(const std::string& lane);
   void set_connected(bool connected, std::string error, Now now);
@@ -69,6 +75,11 @@ class SinkWriter {
     bool given_up = false;
   };
 
+  struct Drain {
+    TimePoint since{};
+    TimePoint until{};
+  };
+
   /// Without a resource, it only closes.
   void reopen_within(Duration wait, Now now);
   void reopen_if_due(Now now);
@@ -86,6 +97,8 @@ class SinkWriter {
   std::map<std::string, Lane> lanes_;
   /// The last lease of each lane that has ended; one of its batches may still be on its way.
   std::map<std::string, std::uint64_t> released_;
+  std::map<std::string, Drain> draining_;                  ///< by lane
+  std::map<std::string, RefusedActions> refused_actions_;  ///< by lane
   SinkStatus status_;
   bool connected_ = false;
   bool unreachable_ = false;

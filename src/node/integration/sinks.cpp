@@ -93,6 +93,8 @@ void Sinks::handle(LanesListed& m, Now now) {
   std::vector<std::string> names;
   for (LaneState& state : m.lanes) {
     names.push_back(state.lane);
+    if (state.refused_actions != lanes_[state.lane].refused_actions)
+      writer(sink_of_lane(state.lane)).set_refused_actions(state.lane, state.refused_actions);
     lanes_[names.back()] = std::move(state);
   }
   std::vector<std::string>& before = lanes_of_[m.worker];
@@ -100,6 +102,7 @@ void Sinks::handle(LanesListed& m, Now now) {
   for (const std::string& lane : before) {
     if (std::ranges::binary_search(names, lane)) continue;
     lanes_.erase(lane);
+    writer(sink_of_lane(lane)).set_refused_actions(lane, {});
     writer(sink_of_lane(lane)).give_up(lane);
   }
   before = std::move(names);
@@ -153,11 +156,13 @@ void Sinks::handle(LaneBatch& m, Now now) {
 }
 
 void Sinks::written(SinkWriteId id, rule::BatchResult result, Now now) {
-  const auto write = shared_.writes.extract(id);
-  if (!write) return;
-  SinkWriter& one = writer(sink_of_lane(write.mapped()));
+  const auto write = shared_.writes.find(id);
+  if (write == shared_.writes.end()) return;
+  const auto [lane, serial] = write->second;
+  if (result.running.empty()) shared_.writes.erase(write);
+  SinkWriter& one = writer(sink_of_lane(lane));
   const bool was_failing = one.is_failing();
-  one.written(write.mapped(), std::move(result), now);
+  one.written(lane, serial, std::move(result), now);
   if (one.is_failing() != was_failing) send_plans(false);
 }
 
@@ -166,6 +171,19 @@ void Sinks::set_connected(std::string_view resource, bool connected, std::string
   if (one == nullptr || !one->is_running()) return;
   one->set_connected(connected, std::move(error), now);
   send_plans(false);
+}
+
+bool Sinks::drain_lane(const std::string& lane, Now now) {
+  SinkWriter* one = lane.starts_with(broker::lane_prefix) ? find(sink_of_lane(lane)) : nullptr;
+  // The other half of the time is for the move.
+  return one == nullptr || one->drain(lane, context_.config.handover_wait / 2, now);
+}
+
+bool Sinks::drain_all(Now now) {
+  is_stopping_ = true;
+  bool are_drained = true;
+  for (const auto& [lane, state] : lanes_) are_drained = drain_lane(lane, now) && are_drained;
+  return are_drained;
 }
 
 void Sinks::discard_backlog(std::string_view resource) {
@@ -226,6 +244,7 @@ std::vector<SinkStatus> Sinks::statuses(Now now) const {
 // ---------------------------------------------------------------- time
 
 void Sinks::tick(Now now) {
+  if (is_stopping_) drain_all(now);
   measure_backlogs();
   if (writers_.empty() && lanes_.empty() && alarms_.empty()) return;
   if (active_ != (shared_.port != nullptr && context_.is_ready()) || is_copy_ != context_.is_copy())

@@ -42,6 +42,9 @@ class Sinks {
   /// nullptr: it is not defined, and has no lane here.
   SinkWriter* find(std::string_view resource);
   std::vector<SinkStatus> statuses(Now now) const;
+  /// See IntegrationPart.
+  bool drain_lane(const std::string& lane, Now now);
+  bool drain_all(Now now);
   void discard_backlog(std::string_view resource);
   broker::Backlog dead_letters(std::string_view resource) const;
 
@@ -73,6 +76,7 @@ class Sinks {
   std::set<std::string> alarms_;
   bool active_ = false;
   bool is_copy_ = false;
+  bool is_stopping_ = false;
 };
 
 }  // namespace meshmq::node

@@ -4,7 +4,9 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "base/time.hpp"
 #include "broker/contract/queues/parking.hpp"
@@ -54,6 +56,32 @@ enum class SinkState : std::uint8_t {
   failing,
   stopped,    ///< the resource is disabled
   undefined,  ///< a backlog without a resource
+};
+
+/// What an operator asks about the records that block the keys of a sink.
+struct BlockingRequest {
+  enum class Action : std::uint8_t { show, retry, skip };
+
+  Action action = Action::show;
+  std::optional<std::string> client{};  ///< only the records of this publisher
+  std::string record{};                 ///< if not empty, only the one with this ID
+};
+
+struct BlockingRecord {
+  std::string id{};
+  std::string client{};
+  WallMillis created_at = 0;
+  std::uint32_t attempts = 0;
+  std::string error{};
+  std::string description{};  ///< a JSON object, or empty
+};
+
+struct BlockingReply {
+  static constexpr std::size_t listed_max = 100;
+
+  std::uint64_t count = 0;
+  std::vector<BlockingRecord> listed{};
+  std::string refusal{};  ///< why some records were not skipped
 };
 
 struct SinkStatus {

@@ -27,10 +27,11 @@ std::uint8_t next_generation(const SetAside& rejected) {
 
 void WorkerDeadLetters::store(const std::string& lane, const std::vector<SetAside>& rejected,
                               const rule::SinkOptions* options, Now now) {
-  std::vector<mqtt::MessagePtr> records;
-  broker::RuleOutputs outputs;
+  // Each action has its own fallbacks, which may be full while the others are not.
+  std::map<std::uint64_t, std::pair<std::vector<mqtt::MessagePtr>, broker::RuleOutputs>> by_action;
   rule::Record record;
   for (const SetAside& one : rejected) {
+    auto& [records, outputs] = by_action[rule::action_key(*one.record)];
     records.push_back(one.record);
     if (record.decode(*one.record) &&
         rules_.run_fallbacks(record, sink_of_lane(lane), outputs, next_generation(one)))
@@ -39,7 +40,8 @@ void WorkerDeadLetters::store(const std::string& lane, const std::vector<SetAsid
     announce(one, options, outputs, now);
     wanted_.insert(lane);
   }
-  transfers_.start(lane, std::move(records), std::move(outputs), now);
+  for (auto& [action, one] : by_action)
+    transfers_.start(lane, std::move(one.first), std::move(one.second), now);
 }
 
 bool WorkerDeadLetters::is_storing(const std::string& lane) {

@@ -44,6 +44,8 @@ void WorkerLanes::handle(const DiscardLane& m, Now now) {
 
 void WorkerLanes::end_of_turn(Now now) {
   if (transfers_.advance(now)) changed_ = true;
+  // The sink must stop setting records aside before it gets more of them.
+  if (transfers_.take_refused()) list_lanes();
   const bool fed = worker_.broker.lanes().take_changed();
   if (!fed && !changed_ && now.mono < wake_at_) return;
   changed_ = false;
@@ -64,7 +66,7 @@ void WorkerLanes::send_batch(const std::string& name, Lane& lane, Now now) {
   if (plan == nullptr) return;
   broker::Lanes& lanes = worker_.broker.lanes();
   lanes.set_down(name, plan->down);
-  if (!plan->running || stopped_ || !lane.wanted || transfers_.is_busy(name)) return;
+  if (!plan->running || stopped_ || !lane.wanted || transfers_.is_committing(name)) return;
   const broker::Lanes::Backlog backlog = *lanes.backlog(name);
   const std::size_t waiting = backlog.records - std::min(backlog.records, lane.lent + backlog.parked);
   if (waiting == 0 && backlog.parked == 0) return;
@@ -73,15 +75,17 @@ void WorkerLanes::send_batch(const std::string& name, Lane& lane, Now now) {
     return;
   }
   const broker::PageSize size{plan->options.batch_size, LaneTriage::batch_bytes_max};
-  broker::LentRecords lent = lane.lent == 0 ? lanes.take(name, size, lane.wants_retries, now)
-                                            : lanes.take_more(name, size, lane.wants_retries, now);
+  broker::LentRecords lent =
+      lane.lent == 0 ? lanes.take(name, size, lane.wants_retries, now, transfers_.records_of(name))
+                     : lanes.take_more(name, size, lane.wants_retries, now);
   const std::vector<mqtt::MessagePtr>& batch = lent.records;
   if (batch.empty()) return;
   // What remains of a backlog is no reason to wait.
-  const bool has_more = batch.size() < waiting || (batch.size() > waiting && lent.attempts.empty());
+  const bool has_more = batch.size() + transfers_.records_of(name).size() < waiting ||
+                        (batch.size() > waiting && lent.attempts.empty());
   lane.next_batch_at = has_more ? now.mono : now.mono + plan->options.batch_time;
   if (lane.lease == 0) lane.lease = ++last_lease_;
-  lane.lent == 0 ? lane.in_transit.clear() : (void)(lane.in_transit = batch);
+  lane.lent == 0 && backlog.parked == 0 ? lane.in_transit.clear() : (void)(lane.in_transit = batch);
   ++lane.batches;
   lane.lent += batch.size();
   lane.wanted = false;
@@ -141,6 +145,7 @@ void WorkerLanes::list_lanes() {
     LaneState& state = states.emplace_back(LaneState{name, backlog.records, backlog.bytes, backlog.next_at});
     const std::vector<mqtt::MessagePtr> batch = worker_.broker.lanes().in_flight(name);
     state.storing_dead_letters = dead_letters_.is_storing(name);
+    state.refused_actions = transfers_.refused_actions(name);
     state.parked = worker_.broker.lanes().parked(name);
     if (batch.empty() || backlog.records == 0) continue;
     if (state.oldest_at == 0 || batch.front()->created_at() < state.oldest_at)

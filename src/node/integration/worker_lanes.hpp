@@ -39,7 +39,7 @@ class WorkerLanes {
     bool wants_retries = true;
     std::uint64_t batches = 0;
     std::uint64_t parks = 0;
-    /// The last batch, if the sink had records then, and so may park a key before that batch arrives.
+    /// The last batch, if records were lent or parked then, since the sink may park a key before it arrives.
     std::vector<mqtt::MessagePtr> in_transit{};
     TimePoint next_batch_at{};
   };

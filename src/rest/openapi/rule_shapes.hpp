@@ -178,6 +178,17 @@ inline constexpr Field dead_letter[] = {
     {"error", "string", ""},
     {"record", "any", "What was sent; only its size if that exceeds 4 KB"}};
 inline constexpr Field dead_letter_count[] = {{"count", "integer", "Number of dead letters"}};
+inline constexpr Field blocking_record[] = {
+    {"id", "string", "ID of the record"},
+    {"clientid", "string", ""},
+    {"timestamp", "integer", "When the record was queued, in Unix milliseconds"},
+    {"attempts", "integer", ""},
+    {"error", "string", "Absent for viewers", true},
+    {"record", "any", "What was sent; empty if that exceeds 4 KB, and absent for viewers", true}};
+inline constexpr Field blocking_records[] = {
+    {"count", "integer", ""},
+    {"records", "[V5BlockingRecord]", "Up to 100 of them"},
+    {"unanswered", "[string]", "Nodes that did not respond or run an older version"}};
 inline constexpr Field discarded[] = {{"discarded", "integer", "Number of records"}};
 
 }  // namespace meshmq::rest::rule_shapes

@@ -4,6 +4,7 @@
 #include <vector>
 #include "rest/contract/schema.hpp"
 #include "rest/openapi/queue_shapes.hpp"
+#include "rest/openapi/rule_shapes.hpp"
 
 namespace meshmq::rest {
 
@@ -302,6 +303,8 @@ std::span<const Shape> v5_shapes() {
       {"V5Backlog", "The front of a backlog", v5_backlog_fields},
       {"V5BacklogMessage", "A message in a backlog", v5_backlog_message_fields},
       {"V5Ban", "A ban", v5_ban_fields},
+      {"V5BlockingRecord", "A failing record that holds up its key", rule_shapes::blocking_record},
+      {"V5BlockingRecords", "The records that a request has selected", rule_shapes::blocking_records},
       {"V5Client", "A client; the parameter `fields` selects among its fields", client},
       {"V5ClientAcl", "The ACL list of a client ID", v5_client_acl_fields},
       {"V5Current", "Current figures of the cluster", v5_current_fields},

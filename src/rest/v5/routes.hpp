@@ -23,6 +23,7 @@ std::span<const Endpoint> ban_routes();
 std::span<const Endpoint> queue_routes();
 std::span<const Endpoint> chain_routes();
 std::span<const Endpoint> exhook_routes();
+std::span<const Endpoint> sink_routes();
 std::span<const Endpoint> policy_routes();
 std::span<const Endpoint> dynsec_routes();
 std::span<const Endpoint> user_routes();

@@ -105,6 +105,12 @@ struct BatchResult {
   std::vector<Rejection> rejections{};
   std::string error{};  ///< why records must be retried
   Duration pause{0};    ///< the destination asks not to be written to for this long
+  /// The server responds, but has refused the write as a whole. It describes the first record that is left.
+  std::optional<Rejection> refusal{};
+  /// The server has refused a part of the batch, and then accepted it in pieces of up to this many records.
+  std::size_t accepted_size = 0;
+  /// In an interim result, which records are still being written. Later results repeat the other outcomes.
+  std::vector<bool> running{};
 };
 
 }  // namespace meshmq::rule

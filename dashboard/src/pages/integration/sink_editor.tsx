@@ -15,6 +15,7 @@ import { DataTable } from "../../parts/table";
 import { useLeaveGuard } from "../../parts/unsaved";
 import { useViewer } from "../../session";
 import type { Resource, ResourceType, SinkNode } from "../../types";
+import { BlockingRecords } from "./blocking_records";
 import { KEYS, NEW, useFixedList, useStored } from "./common";
 import { DeadLetters } from "./dead_letters";
 import { groupParams, presets, usesUnverifiedTls } from "./form_layouts";
@@ -52,6 +53,7 @@ function SinkNodes({ id }: { id: string }) {
           ))}
         </div>
       )}
+      {!viewer && !!sink?.backlog && <BlockingRecords sink={id} />}
       <ParkedKeysTable parked={sink?.parked} />
       {!viewer && !!sink?.dead_letters && <DeadLetters sink={id} total={sink.dead_letters} />}
     </>

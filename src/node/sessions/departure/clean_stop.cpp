@@ -88,9 +88,12 @@ void CleanStop::write_rows(Now now) {
 
 void CleanStop::advance(Now now) {
   if (stage_ == Stage::clients && (waiting_for_.empty() || since_ + worker_wait <= now.mono)) {
-    enter(Stage::handover, now);
+    enter(Stage::sinks, now);
     on_clients_gone();
-    handover_.begin(config_.handover_wait, now);
+  }
+  if (stage_ == Stage::sinks && drain_sinks(now)) {
+    stage_ = Stage::handover;
+    handover_.begin(config_.handover_wait - std::chrono::duration_cast<Duration>(now.mono - since_), now);
   }
   if (stage_ == Stage::handover && handover_.advance(now)) stage_ = Stage::hints;
   if (stage_ == Stage::hints &&

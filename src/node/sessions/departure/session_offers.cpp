@@ -21,6 +21,7 @@ std::vector<SessionOffers::Offer> SessionOffers::collect(Now now) {
       ++moved_;
       return true;
     }
+    moves_.drain_writes(offer.client_id, now);
     const bool may_answer = now.mono < offer.until && std::ranges::count(nodes, offer.node) != 0;
     if (may_answer || moves_.is_leaving(offer.client_id) || moves_.is_streaming(offer.client_id))
       return false;
@@ -56,12 +57,17 @@ void SessionOffers::send(Now now) {
   earn_credit(now);
   const std::vector<std::string> nodes = cluster_.available_peers();
   if (nodes.empty()) return cancel();
+  std::vector<Offer> draining;
   for (; !waiting_.empty() && has_room_for(waiting_.front()); waiting_.pop_front()) {
     Offer& offer = waiting_.front();
     if (!moves_.has_session(offer.client_id)) {
       // Its client has taken it along, which is as good if any node would do.
       moved_ += offer.node.empty() ? 1 : 0;
     } else if (is_valid(offer)) {
+      if (!moves_.drain_writes(offer.client_id, now)) {
+        draining.push_back(std::move(offer));
+        continue;
+      }
       if (offer.node.empty()) offer.node = nodes[(turn_++ + offer.attempt) % nodes.size()];
       moves_.offer(offer.client_id, offer.node);
       --credit_;
@@ -69,6 +75,7 @@ void SessionOffers::send(Now now) {
       open_.push_back(std::move(offer));
     }
   }
+  waiting_.insert(waiting_.begin(), draining.begin(), draining.end());
 }
 
 }  // namespace meshmq::node

@@ -148,6 +148,8 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   }
   /// Called with each client id that another node wants kicked here.
   std::function<void(const std::string&)> on_kick;
+  /// To be polled before and during an offer: see IntegrationPart::drain_lane().
+  std::function<bool(const std::string&, Now)> drain_writes = [](const std::string&, Now) { return true; };
 
  private:
   void dispatch(const std::string& node, const wire::Frame& frame, Now now);

@@ -1,0 +1,60 @@
+#pragma once
+// The slow writes of a lane, which continue while the lane writes other keys.
+
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "node/integration/lane_entry.hpp"
+
+namespace meshmq::node {
+
+/// Holds all entries of a key until none of its records is being written, which keeps the key in order.
+/// Thread rule: one owner.
+class DetachedWrites {
+ public:
+  /// Of the later records that wait in memory behind one write. Further ones are parked.
+  static constexpr std::size_t waiting_max = 500;
+  static constexpr std::size_t waiting_bytes_max = std::size_t{2} << 20;
+
+  /// Some keys of a write, as if they had been a write of their own.
+  struct Part {
+    LaneWrite write{};
+    std::vector<std::size_t> indexes{};  ///< of the lane's entries
+    rule::BatchResult result{};
+  };
+
+  /// Takes the entries at `indexes`, and all others with their keys. Empty entries remain.
+  void detach(const LaneWrite& write, std::span<const std::size_t> indexes, std::vector<LaneEntry>& entries);
+  void update(std::uint64_t began, rule::BatchResult result);
+  /// Appends the entries of keys that are no longer being written. Call it until it returns nothing.
+  std::optional<Part> take_ended(std::vector<LaneEntry>& entries);
+  /// Takes a new record if its key is here, and may add a request to park those that follow.
+  bool hold(const mqtt::MessagePtr& record, std::vector<broker::ParkRequest>& requests);
+
+  bool empty() const { return writes_.empty(); }
+  bool has_key(broker::OrderingKey key) const;
+  bool has_retries() const;
+
+ private:
+  struct Held {
+    LaneEntry entry{};
+    broker::OrderingKey key = 0;
+    std::optional<std::size_t> position{};  ///< in the write
+  };
+  struct Detached {
+    LaneWrite write{};
+    std::vector<Held> held{};
+    std::map<broker::OrderingKey, bool> keys{};  ///< whether later records are parked
+    std::optional<rule::BatchResult> result{};   ///< until take_ended()
+    std::size_t waiting = 0;
+    std::size_t waiting_bytes = 0;
+  };
+
+  static Part split(Detached& detached, rule::BatchResult result, std::vector<LaneEntry>& entries);
+
+  std::map<std::uint64_t, Detached> writes_;  ///< by LaneWrite::began
+};
+
+}  // namespace meshmq::node

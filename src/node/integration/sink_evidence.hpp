@@ -1,0 +1,56 @@
+#pragma once
+// The successes and failures with which a failing record is compared.
+
+#include <functional>
+#include <map>
+#include <optional>
+
+#include "node/integration/lane_entry.hpp"
+#include "rule/contract/types.hpp"
+
+namespace meshmq::node {
+
+/// What the lanes of one sink on a node know together. Stamps are values of `clock`.
+struct SinkEvidence {
+  /// More failures in a row than this are taken for a fault of the destination.
+  static constexpr std::size_t streak_max = 10;
+
+  /// An action that has had records set aside for unclear errors.
+  struct FaultyAction {
+    /// From this many on, the errors of all its keys count as rejections. Before, only those of `key` do.
+    static constexpr unsigned strikes_max = 3;
+
+    TimePoint until{};
+    broker::OrderingKey key = 0;  ///< of the last such record
+    unsigned strikes = 0;         ///< such records since a retry last succeeded
+  };
+
+  rule::SinkOptions options{};
+  Duration default_give_up_after = std::chrono::hours(24);  ///< if `options` has none
+  /// Whether no correction can reach the record any more.
+  std::function<bool(const mqtt::Message&)> is_orphan{};
+  /// See rule::Corrections::with_fallbacks().
+  std::function<mqtt::MessagePtr(const mqtt::MessagePtr&)> with_fallbacks = std::identity();
+  bool dead_letters_full = false;  ///< failing records stay in their lanes, and are retried
+
+  std::uint64_t clock = 0;
+  std::uint64_t success = 0;                   ///< the stamp of the last written record
+  TimePoint healthy_until{};                   ///< shortly after that
+  std::uint64_t success_began = 0;             ///< when the latest write began that had one
+  std::size_t streak = 0;                      ///< records that have begun to fail since
+  std::uint64_t general_failure = 0;           ///< when the streak was last too long
+  std::optional<TimePoint> rejecting_since{};  ///< within such a streak
+  std::map<std::uint64_t, FaultyAction> faulty_actions{};
+  /// Actions that have had a failing record, with the stamp of their last written one.
+  std::map<std::uint64_t, std::uint64_t> action_success{};
+
+  void note_success(const LaneEntry& entry, const LaneWrite& write, TimePoint now);
+  /// Also sets the entry's failure.
+  void note_failure(LaneEntry& entry, rule::Outcome outcome, rule::BatchResult::Rejection why, TimePoint now);
+  /// The entry is being set aside for its failure.
+  void note_fault(const LaneEntry& entry, TimePoint now);
+  /// Whether an unclear error of this record counts as a rejection: see FaultyAction.
+  bool has_known_fault(const mqtt::Message& record) const;
+};
+
+}  // namespace meshmq::node
