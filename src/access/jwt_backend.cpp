@@ -15,6 +15,7 @@
 #include "http/client.hpp"
 #include "node/access/auth_placeholders.hpp"
 #include "sasl/base64.hpp"
+#include "tls/file_stamps.hpp"
 #include "tls/files.hpp"
 #include "url/url.hpp"
 
@@ -56,6 +57,7 @@ class RemoteKeySet {
     return request_ != nullptr;
   }
   const std::vector<JwtKey>& keys() const { return keys_; }
+  bool take_withdrawn_key() { return std::exchange(has_withdrawn_key_, false); }
   /// Of the last fetch; empty: none.
   const std::string& error() const { return error_; }
 
@@ -67,7 +69,13 @@ class RemoteKeySet {
   void take(const Result<http::Response>& response) {
     request_ = nullptr;
     const auto found = response.and_then(keys_of);
-    if (found) keys_ = *found;
+    if (found) {
+      const auto is_gone = [&](const JwtKey& key) {
+        return std::ranges::count(*found, key.id, &JwtKey::id) == 0;
+      };
+      has_withdrawn_key_ = has_withdrawn_key_ || std::ranges::any_of(keys_, is_gone);
+      keys_ = *found;
+    }
     error_ = found ? std::string() : "auth.jwt.jwks: " + found.error().message;
     retry_ = found ? Duration()
                    : std::clamp<Duration>(2 * retry_, std::chrono::seconds(1), std::chrono::seconds(30));
@@ -87,6 +95,7 @@ class RemoteKeySet {
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();  ///< an expired timer cannot be cancelled
   std::vector<JwtKey> keys_;
   std::string error_;
+  bool has_withdrawn_key_ = false;
   Duration retry_{};
   std::chrono::steady_clock::time_point next_early_;
 };
@@ -129,6 +138,7 @@ class JwtBackend final : public node::AuthBackend {
       // A cluster-wide value is a single line.
       for (std::size_t at = 0; is_pem && (at = written.find("\\n", at)) != std::string::npos;)
         written.replace(at, 2, "\n");
+      if (!is_pem) key_file_.take({written});
       const auto pem =
           is_pem ? Result<std::string>(written) : tls::read_text({settings.key("pubkey"), written});
       if (!pem) return tl::unexpected(pem.error());
@@ -169,7 +179,12 @@ class JwtBackend final : public node::AuthBackend {
           "read them");
     if (remote_) remote_->fetch();
   }
-  std::string trouble() const override { return remote_ ? remote_->error() : std::string(); }
+  std::string trouble() const override {
+    return remote_ && key_file_error_.empty() ? remote_->error() : key_file_error_;
+  }
+  bool take_withdrawn_key() override {
+    return reload_key_file() || (remote_ && remote_->take_withdrawn_key());
+  }
 
   std::optional<node::AuthAnswer> ask(node::AuthQuestionId id, const node::AuthQuestion& question) override {
     Checked checked = check(question);
@@ -189,6 +204,17 @@ class JwtBackend final : public node::AuthBackend {
     node::AuthAnswer answer;
     bool lacks_key = false;  ///< a newer key set might change the answer
   };
+
+  /// True: the file of auth.jwt.pubkey has changed. An invalid one leaves the former key in use.
+  bool reload_key_file() {
+    if (key_file_error_.empty() && !key_file_.changed()) return false;
+    const std::string path = context_.settings.text("pubkey");
+    key_file_.take({path});
+    const auto key = read_pem_key(tls::read_text({context_.settings.key("pubkey"), path}).value_or(""));
+    key_file_error_ = key ? "" : path + " is unreadable or has no public key: keeping the previous one";
+    if (key) own_keys_.back() = *key;
+    return key.has_value();
+  }
 
   /// A key that is withdrawn stops counting at once.
   static node::AuthAnswer uncached(node::AuthAnswer answer) {
@@ -224,7 +250,9 @@ class JwtBackend final : public node::AuthBackend {
   const BackendContext context_;
   const bool from_username_;
   JwtPolicy policy_;
-  std::vector<JwtKey> own_keys_;
+  std::vector<JwtKey> own_keys_;  ///< the secret first
+  tls::FileStamps key_file_;
+  std::string key_file_error_;
   std::vector<std::string> sources_;  ///< of keys, for operators
   std::optional<RemoteKeySet> remote_;
   std::map<node::AuthQuestionId, node::AuthQuestion> waiting_;

@@ -29,8 +29,17 @@ void AccessReviews::configured(const std::set<std::string>& changed, Now now) {
   if (std::ranges::any_of(changed, changes_chain)) logins_changed_at_ = now.mono;
 }
 
+void AccessReviews::follow_backend_keys(Now now) {
+  for (const AuthMember& member : access_.chain().members()) {
+    if (!member.gate || !member.gate->take_withdrawn_key()) continue;
+    logins_changed_at_ = now.mono;
+    access_.affected() = {};
+  }
+}
+
 void AccessReviews::tick(Now now) {
   if (!is_configured_) return;
+  follow_backend_keys(now);
   if (!access_.affected().empty()) change_due_ = std::min(change_due_, now.mono + review_delay);
   if (!reviews_.empty() || now.mono < std::min(change_due_, recount_due_) || !has_policy()) return;
   const bool enforces = access_.config().broker.enforces_revocation;
@@ -62,6 +71,7 @@ void AccessReviews::request(broker::ReviewOptions options, Done done, Now now) {
 void AccessReviews::start(Now now) {
   // The workers get all changes so far first.
   access_.write_rows(now);
+  follow_backend_keys(now);
   broker::ReviewOptions& options = reviews_.front().options;
   describe_listeners(options);
   // Without a cache, passwords may be valid only once.

@@ -47,6 +47,7 @@ class AccessReviews final : public ControlPart {
     broker::AccessFindings findings{};
   };
   bool has_policy() const { return is_ready_() && access_.chain().is_open(); }
+  void follow_backend_keys(Now now);
   void start(Now now);
   void start_pass(bool lists_logins);
   /// False: the list needs another slice.

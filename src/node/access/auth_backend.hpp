@@ -179,6 +179,8 @@ class AuthBackend : public AuthSource {
   virtual void start() {}
   /// No client waits for this request any more. True: its work had not begun, and is dropped.
   virtual bool withdraw(AuthQuestionId) { return false; }
+  /// Polled. True: a key was withdrawn since the last call, so earlier logins may no longer be valid.
+  virtual bool take_withdrawn_key() { return false; }
   /// A problem that is independent of any request, for the alarm; empty if there is none.
   virtual std::string trouble() const { return {}; }
 };

@@ -59,6 +59,7 @@ class BackendGate final : public AuthSource {
   void answered(AuthQuestionId query, const AuthAnswer& answer);
   /// Running queries are no longer cached or shared with new requests.
   void forget(const broker::Forgetting& what);
+  bool take_withdrawn_key() { return backend_->take_withdrawn_key(); }
   void tick();
 
   const AuthTraits& traits() const { return traits_; }
