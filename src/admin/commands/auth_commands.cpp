@@ -131,7 +131,7 @@ bool run_auth(Context& context, const Call& call) {
 
 constexpr SecretArguments auth_secrets[] = {{SecretArguments::Kind::password_pair, "try"}};
 constexpr Command auth_rows[] = {
-    {"auth", auth_usage, run_auth, auth_secrets, "status,review,preview,preview-here"}};
+    {"auth", auth_usage, run_auth, auth_secrets, "status,review,preview,preview-here,count-here"}};
 
 }  // namespace
 

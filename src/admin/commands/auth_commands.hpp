@@ -23,6 +23,7 @@ bool review_access(Context& context, const Call& call);
 /// Answers with whom a command would cut off. `call` has all its words, but not `--dry-run`.
 void preview_access(Context& context, const Call& call);
 /// The review that previews a command on this node. Fails if the command is invalid, or has no preview.
+/// The command's warnings go to Context::effect().
 Result<broker::ReviewOptions> preview_options(Context& context, std::span<const std::string> words);
 
 }  // namespace meshmq::admin

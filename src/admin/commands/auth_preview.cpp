@@ -5,6 +5,7 @@
 
 #include "admin/commands/auth_commands.hpp"
 #include "admin/context/acl_json.hpp"
+#include "admin/operations/access_warnings.hpp"
 #include "admin/operations/acl.hpp"
 #include "admin/operations/setting_groups.hpp"
 #include "node/access/access_admin.hpp"
@@ -35,15 +36,17 @@ broker::AclWho client_named(bool by_client_id, const std::string& name) {
 /// The subject's rules after `acl VERB`, in the order of their evaluation.
 Result<broker::AclRules> edited_rules(Context& context, const node::Subject& subject, std::string_view verb,
                                       CommandWords rest) {
-  const node::AccessTables& tables = context.control.access().tables();
+  node::AccessTables& tables = context.control.access().tables();
   std::vector<node::AclEntry> single = tables.rules_of(subject);
   broker::AclRules list = tables.acl_list(subject).value_or(broker::AclRules());
   if (verb == "add" && rest.size() == 3) {
     const auto added = NewAclRule::of({subject, rest[0], rest[1], rest[2]});
     if (!added) return fail(Errc::invalid_argument, added.error().message);
     single.insert(single.begin(), added->entry());
+    if (!added->entry().second.allow) warn_of_earlier_sources(context);
   } else if (verb == "del" && rest.size() == 1) {
-    std::erase_if(single, [&](const node::AclEntry& one) { return one.first.topic == rest[0]; });
+    if (std::erase_if(single, [&](const node::AclEntry& one) { return one.first.topic == rest[0]; }) == 0)
+      warn_of_missing_rule(context, rest[0]);
   } else if (verb == "set" && rest.size() == 1) {
     boost::system::error_code error;
     auto parsed = parse_acl_rules(boost::json::parse(rest[0], error));
@@ -52,6 +55,7 @@ Result<broker::AclRules> edited_rules(Context& context, const node::Subject& sub
     if (const auto checked = check_acl_list(context, subject, *parsed); !checked)
       return tl::unexpected(checked.error());
     list = *std::move(parsed);
+    if (!std::ranges::all_of(list, &broker::AclRule::allow)) warn_of_earlier_sources(context);
   } else {
     return no_preview();
   }
@@ -60,6 +64,8 @@ Result<broker::AclRules> edited_rules(Context& context, const node::Subject& sub
     rules.push_back(
         {.allow = row.allow, .action = row.action, .topics = {broker::AclTopic::from_text(key.topic)}});
   rules.insert(rules.end(), list.begin(), list.end());
+  warn_of_unused_acl(context, subject);
+  warn_of_remaining_grants(context, subject, tables.acl_of(subject), broker::compile_acl(rules));
   return rules;
 }
 
@@ -92,19 +98,34 @@ Preview preview_user_deletion(Context& context, bool by_client_id, const std::st
       });
   const node::Subject subject{by_client_id ? node::SubjectKind::client_id : node::SubjectKind::username,
                               name};
+  warn_of_user_deletion(context, subject);
   if (is_configured || !access.tables().user(subject) ||
       (!by_client_id && access.tables().is_scram_user(name)))
     return previewing({});
   return previewing({.deleted_user = client_named(by_client_id, name)});
 }
 
-Preview preview_ban(const std::string& as, const std::string& who) {
+Preview preview_ban(Context& context, const std::string& as, const std::string& who) {
   auto subject = node::Subject::of_ban(as, who);
   if (!subject) return tl::unexpected(subject.error());
+  warn_of_unused_bans(context);
   if (subject->kind == node::SubjectKind::peerhost) subject->kind = node::SubjectKind::network;
   if (!subject->is_pattern())
     return previewing({.banned = client_named(subject->kind == node::SubjectKind::client_id, who)});
   return subject->pattern().map([](const broker::AclWho& banned) { return previewing({.banned = banned}); });
+}
+
+Preview preview_values(Context& context, const ConfigValues& values) {
+  for (const std::string& warning : context.configuration->warnings_for(values, /*cluster=*/true))
+    context.effect()->warn(warning);
+  return context.access->preview_of(values);
+}
+
+Preview preview_reload(Context& context) {
+  for (const std::string& warning : context.configuration->acl_warnings()) context.effect()->warn(warning);
+  if (!context.control.access().cluster_view().membership().alone())
+    context.effect()->warn("`acl reload` reads the file on this node only");
+  return context.access->preview_of({});
 }
 
 /// The effect of other keys depends on backends, which a preview does not query.
@@ -118,25 +139,27 @@ Preview preview_settings(Context& context, CommandWords pairs) {
     if (key == pair || std::ranges::count(known, name) == 0) return no_preview();
     values.emplace_back(key, pair.substr(key.size() + 1));
   }
-  return context.access->preview_of(values);
+  return preview_values(context, values);
 }
 
 }  // namespace
 
 Result<broker::ReviewOptions> preview_options(Context& context, std::span<const std::string> words) {
   if (words.size() < 2) return no_preview();
+  context.effect()->set_preview();
   const std::string form = words[0] + ' ' + words[1];
   const CommandWords rest = words.subspan(2);
   if (form == "auth revoke" && rest.empty()) return previewing({});
-  if (form == "acl reload" && rest.empty()) return context.access->preview_of({});
+  if (form == "acl reload" && rest.empty()) return preview_reload(context);
   if (words[0] == "acl" && rest.size() >= 2) return preview_stored_acl(context, words[1], rest);
   if ((form == "user del" || form == "clientid del") && rest.size() == 1)
     return preview_user_deletion(context, words[0] == "clientid", rest[0]);
-  if (form == "banned add" && rest.size() >= 2 && rest.size() <= 4) return preview_ban(rest[0], rest[1]);
+  if (form == "banned add" && rest.size() >= 2 && rest.size() <= 4)
+    return preview_ban(context, rest[0], rest[1]);
   if (form == "conf apply" && !rest.empty()) return preview_settings(context, rest);
   if (form != "conf acl" || rest.size() != 2 || rest[0] != "set") return no_preview();
   return acl_file_replacement(rest[1]).and_then(
-      [&](const ConfigValues& values) { return context.access->preview_of(values); });
+      [&](const ConfigValues& values) { return preview_values(context, values); });
 }
 
 }  // namespace meshmq::admin

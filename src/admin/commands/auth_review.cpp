@@ -98,6 +98,10 @@ bool review_access(Context& context, const Call& call) {
             : call.done({Outcome::refused, options.error().message + "\n"});
     return true;
   }
+  if (!call.words.empty() && call.words[0] == "count-here") {
+    count_affected_here(context, std::span(call.words).subspan(1), call.done);
+    return true;
+  }
   if (call.is("review-here", 0) || call.is("revoke-here", 0)) {
     review_here(context, call, {.removes = call.words[0] == "revoke-here"});
     return true;

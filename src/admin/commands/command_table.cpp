@@ -106,9 +106,11 @@ void CommandTable::run(const std::vector<std::string>& words, RunOptions options
   if (command == nullptr) return done(unknown_command(words[0]));
   if (is_dry_run(words)) return run(resolve_dry_run(words), options, now, std::move(done));
   const EffectScope scope(context_);
-  done = [effect = scope.completion(!only_reads(words)), respond = std::move(done)](Answer answer) {
-    for (const std::string& line : effect().warnings()) answer.notice += fmt::format("Warning: {}\n", line);
-    respond(std::move(answer));
+  done = [complete = scope.completion(!only_reads(words)), respond = std::move(done)](Answer result) {
+    complete([respond, answer = std::move(result)](const Effect& effect) mutable {
+      for (const std::string& line : effect.warnings()) answer.notice += fmt::format("Warning: {}\n", line);
+      respond(std::move(answer));
+    });
   };
   const std::uint64_t count = context_.write_count();
   const bool json = options.json;

@@ -167,7 +167,9 @@ bool run_conf(Context& context, const Call& call) {
     const auto changes = context.configuration->try_for_cluster(values);
     call.done({Outcome::done, changes_json(changes).text() + "\n"});
   } else if (call.is("reload", 0)) {
-    report(call, context.configuration->reload(), "Nothing has changed\n");
+    const auto changes = context.configuration->reload();
+    note_access_changes(context, changes, *context.effect());
+    report(call, changes, "Nothing has changed\n");
   } else {
     return run_live_conf(context, call);
   }

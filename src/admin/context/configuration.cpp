@@ -164,12 +164,14 @@ std::set<std::string> enable_new_groups(Context& context, ConfigValues& values, 
 /// Call it before the change: the warnings compare the values with the settings in effect.
 ConfigChanged reporting_effect(const Context& context, const ConfigValues& values, bool cluster,
                                const ConfigChanged& done) {
-  return [effect = context.effect(), warnings = context.configuration->warnings_for(values, cluster),
-          done](const std::vector<ConfigChange>& changes) {
-    if (any_refused(changes)) return done(changes);
-    for (const std::string& warning : warnings) effect->warn(warning);
-    done(changes);
-  };
+  return
+      [&context, effect = context.effect(), warnings = context.configuration->warnings_for(values, cluster),
+       done](const std::vector<ConfigChange>& changes) {
+        if (any_refused(changes)) return done(changes);
+        for (const std::string& warning : warnings) effect->warn(warning);
+        note_access_changes(context, changes, *effect);
+        done(changes);
+      };
 }
 
 void change_on_members(Context& context, ConfigValues values, ClusterOptions options, Now now,
@@ -278,6 +280,13 @@ std::string_view to_string(ConfigResult result) {
 bool any_refused(const std::vector<ConfigChange>& changes) {
   return std::any_of(changes.begin(), changes.end(),
                      [](const ConfigChange& change) { return change.result == ConfigResult::refused; });
+}
+
+void note_access_changes(const Context& context, const std::vector<ConfigChange>& changes, Effect& effect) {
+  for (const ConfigChange& change : changes) {
+    if (change.result == ConfigResult::changed && context.configuration->affects_access(change.key))
+      effect.affects_all();
+  }
 }
 
 void change_config(Context& context, const ConfigValues& values, bool cluster, Now now,

@@ -15,6 +15,7 @@
 namespace meshmq::admin {
 
 class Context;
+class Effect;
 
 /// One key and what holds for it. Secrets are not in it.
 struct ConfigEntry {
@@ -74,6 +75,7 @@ class Configuration {
   virtual std::optional<std::string> acl_copy_for(const std::string& /*acl_file*/) const {
     return std::nullopt;
   }
+  virtual bool affects_access(const std::string& /*key*/) const { return false; }
   /// Whether files or variables of EMQX 5 are among the sources.
   virtual bool has_emqx5() const { return false; }
   /// For this node; kept for its next start.
@@ -111,6 +113,9 @@ std::vector<ConfigValues> by_setting_group(const ConfigValues& values);
 /// The distinct reasons, each with its node.
 std::string describe_refusals(const std::vector<ConfigChange>& changes);
 bool any_refused(const std::vector<ConfigChange>& changes);
+
+/// Tells the Effect if a key that affects access has changed.
+void note_access_changes(const Context& context, const std::vector<ConfigChange>& changes, Effect& effect);
 
 Json entry_json(const ConfigEntry& entry);
 Json changes_json(const std::vector<ConfigChange>& changes);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "admin/context/access_control.hpp"
+#include "admin/context/affected_count.hpp"
 #include "admin/context/answer.hpp"
 #include "admin/context/audit.hpp"
 #include "admin/context/configuration.hpp"
@@ -150,6 +151,7 @@ class Context {
   std::function<void(const std::string& node, Duration limit, OperationDone)> invite;
   /// Above node.memory_mark, the first of these listings runs; calling another one resumes it.
   std::deque<std::function<void()>> large_listings{};
+  CountAllowance counts{};
   /// The latest creation time that this node has given to an ACL rule.
   WallMillis newest_acl_rule = 0;
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "admin/context/affected_count.hpp"
 #include "admin/context/context.hpp"
 #include "base/printable.hpp"
 
@@ -47,7 +48,8 @@ std::vector<std::string> Effect::warnings() const {
 EffectScope::EffectScope(Context& context)
     : context_(context),
       is_outermost_(!context.effect_),
-      access_writes_(context.control.operator_writes().access_count()) {
+      access_writes_(context.control.operator_writes().access_count()),
+      writes_(context.write_count()) {
   context.effect_ = context.effect();
 }
 
@@ -55,15 +57,21 @@ EffectScope::~EffectScope() {
   if (is_outermost_) context_.effect_.reset();
 }
 
-std::function<const Effect&()> EffectScope::completion(bool may_write) const {
-  return [&context = context_, effect = context_.effect(), before = access_writes_,
-          may_write]() -> const Effect& {
-    if (!may_write || context.control.operator_writes().access_count() == before) return *effect;
-    if (const auto members = lagging_members(context); !members.empty()) {
+std::function<void(EffectScope::Respond)> EffectScope::completion(bool may_write) const {
+  return [&context = context_, effect = context_.effect(), before = access_writes_, writes = writes_,
+          may_write](Respond respond) {
+    if (!may_write) return respond(*effect);
+    std::vector<std::string> lagging;
+    if (context.control.operator_writes().access_count() != before) lagging = lagging_members(context);
+    if (!lagging.empty()) {
       effect->warn(fmt::format("the change has not reached {}, and applies there once contact is restored",
-                               fmt::join(members, ", ")));
+                               fmt::join(lagging, ", ")));
     }
-    return *effect;
+    if (effect->affected().empty()) return respond(*effect);
+    std::vector<std::string> nodes = {context.name};
+    if (context.has_written_since(writes)) nodes = context.control.status().running_nodes;
+    for (const std::string& member : lagging) std::erase(nodes, member);
+    count_affected(context, nodes, effect, std::move(respond));
   };
 }
 

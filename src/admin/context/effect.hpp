@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "broker/access_findings.hpp"
 
 namespace meshmq::admin {
 
@@ -28,9 +29,15 @@ class Effect {
   void warn(std::string_view text);
   /// Printable, and one line each.
   std::vector<std::string> warnings() const;
+  /// Nothing changes, so the warnings are not logged.
+  void set_preview() { log_ = {}; }
+  /// The sessions whose rights the request has changed.
+  broker::ReviewScope& affected() { return affected_; }
+  void affects_all() { affected_ = {}; }
 
  private:
   Logger log_;
+  broker::ReviewScope affected_{.all = false};
   std::vector<std::string> warnings_;
   std::size_t omitted_ = 0;
 };
@@ -38,19 +45,22 @@ class Effect {
 /// While it lives, Context::effect() is that of one request. A nested scope shares the outer one's Effect.
 class EffectScope {
  public:
+  using Respond = std::function<void(const Effect&)>;
+
   explicit EffectScope(Context& context);
   EffectScope(const EffectScope&) = delete;
   EffectScope& operator=(const EffectScope&) = delete;
   ~EffectScope();
 
   /// To be called with the response, after the commit. If the request may write and access has changed
-  /// since the scope began, it adds the members that lack the change.
-  std::function<const Effect&()> completion(bool may_write) const;
+  /// since the scope began, it adds the members that lack the change, and counts the affected clients.
+  std::function<void(Respond)> completion(bool may_write) const;
 
  private:
   Context& context_;
   const bool is_outermost_;
   const std::uint64_t access_writes_;
+  const std::uint64_t writes_;
 };
 
 }  // namespace meshmq::admin

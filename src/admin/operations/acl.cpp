@@ -25,6 +25,15 @@ Result<void> check_acl_subject(const node::Subject& subject) {
   return fail(Errc::invalid_argument, "the name must be 1 to 65535 bytes long");
 }
 
+/// `before` are the subject's former rules, if the change may have removed some.
+void report_acl_change(Context& context, const node::Subject& subject,
+                       const broker::AclRulesPtr& before = {}) {
+  warn_of_unused_acl(context, subject);
+  if (before)
+    warn_of_remaining_grants(context, subject, before, context.control.access().tables().acl_of(subject));
+  note_affected(*context.effect(), subject);
+}
+
 }  // namespace
 
 Checked<NewAclRule> NewAclRule::of(const Request& request) {
@@ -50,14 +59,17 @@ void add_acl_rules(Context& context, std::span<const NewAclRule> rules, Now now)
     context.newest_acl_rule = std::max(context.newest_acl_rule, row.created_at);
     context.control.access().tables().put_acl_rule(key.subject, key.topic, row, now);
   }
-  for (const auto& [subject, count] : earlier) warn_of_unused_acl(context, subject);
+  for (const auto& [subject, count] : earlier) report_acl_change(context, subject);
+  if (std::ranges::any_of(rules, [](const NewAclRule& rule) { return !rule.entry().second.allow; }))
+    warn_of_earlier_sources(context);
 }
 
 void remove_acl_rule(Context& context, const node::Subject& subject, std::string_view topic, Now now) {
-  if (check_acl_subject(subject) && context.control.access().tables().remove_acl_rule(subject, topic, now))
-    return warn_of_unused_acl(context, subject);
-  context.effect()->warn(fmt::format(
-      "nothing was deleted: there is no such single rule for {}; see also `acl lists` and acl_file", topic));
+  node::AccessTables& tables = context.control.access().tables();
+  if (!check_acl_subject(subject)) return warn_of_missing_rule(context, topic);
+  const broker::AclRulesPtr before = tables.acl_of(subject);
+  tables.remove_acl_rule(subject, topic, now) ? report_acl_change(context, subject, before)
+                                              : warn_of_missing_rule(context, topic);
 }
 
 Result<void> check_acl_list(Context& context, const node::Subject& subject, const broker::AclRules& rules) {
@@ -76,8 +88,11 @@ Result<void> check_acl_list(Context& context, const node::Subject& subject, cons
 Result<void> put_acl_list(Context& context, const node::Subject& subject, const broker::AclRules& rules,
                           Now now) {
   if (auto checked = check_acl_list(context, subject, rules); !checked) return checked;
-  context.control.access().tables().put_acl_list(subject, rules, now);
-  warn_of_unused_acl(context, subject);
+  node::AccessTables& tables = context.control.access().tables();
+  const broker::AclRulesPtr before = tables.acl_of(subject);
+  tables.put_acl_list(subject, rules, now);
+  report_acl_change(context, subject, before);
+  if (!std::ranges::all_of(rules, &broker::AclRule::allow)) warn_of_earlier_sources(context);
   return {};
 }
 
@@ -104,14 +119,17 @@ Result<void> add_acl_lists(Context& context, std::span<const node::AclListEntry>
   }
   for (const auto& [subject, rules] : lists) {
     tables.put_acl_list(subject, rules, now);
-    warn_of_unused_acl(context, subject);
+    report_acl_change(context, subject);
   }
   return {};
 }
 
 bool remove_acl_list(Context& context, const node::Subject& subject, Now now) {
-  warn_of_unused_acl(context, subject);
-  return context.control.access().tables().remove_acl_list(subject, now);
+  node::AccessTables& tables = context.control.access().tables();
+  const broker::AclRulesPtr before = tables.acl_of(subject);
+  const bool existed = tables.remove_acl_list(subject, now);
+  if (existed) report_acl_change(context, subject, before);
+  return existed;
 }
 
 void remove_all_acls(Context& context, std::function<void()> done) {
@@ -129,6 +147,7 @@ void remove_all_acls(Context& context, std::function<void()> done) {
     tables.remove_acl_rule(rule.first.subject, rule.first.topic, now);
     return rule.first.topic.size();
   }));
+  context.effect()->affects_all();
   run_writes(context, "deleting ACL rules", in_sequence(std::move(steps)), std::move(done));
 }
 
@@ -136,6 +155,8 @@ Result<std::size_t> reload_acl_file(Context& context) {
   auto count = context.host.reload_acl();
   if (count && context.configuration != nullptr) {
     for (const std::string& warning : context.configuration->acl_warnings()) context.effect()->warn(warning);
+    warn_of_different_acl_files(context);
+    context.effect()->affects_all();
   }
   return count;
 }

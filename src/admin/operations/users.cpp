@@ -54,17 +54,14 @@ void put_user(Context& context, const node::Subject& subject, const UserChange& 
     row.from_bootstrap = false;
     access.tables().put_user(subject, row, now);
     if (known && change.password) warn_of_connected_clients(context, *effect);
+    if (known) note_affected(*effect, subject);
     finish(row);
   });
 }
 
 bool remove_user(Context& context, const node::Subject& subject, Now now) {
-  node::AccessTables& tables = context.control.access().tables();
-  if (const auto user = tables.user(subject); user && user->from_bootstrap)
-    warn_of_bootstrap_file(context, "auth.mnesia.bootstrap_file");
-  const bool existed = tables.remove_user(subject, now);
-  warn_of_remaining_logins(context, subject);
-  return existed;
+  warn_of_user_deletion(context, subject);
+  return context.control.access().tables().remove_user(subject, now);
 }
 
 Cursor<node::UserEntry> scan_all_users(Context& context, node::SubjectKind kind) {

@@ -40,6 +40,7 @@ class AccessAdmin final : public ControlPart {
 
   /// Sets the rules of this node's acl_file. See AccessPolicy::file_is_built_in.
   void set_file_acl(broker::AclRulesPtr rules, bool built_in = false);
+  const broker::AccessPolicy& policy() const { return policy_; }
   /// See AuthChain::add().
   void add_backend(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
   /// Drops this node's cached backend results for these clients, and re-authenticates the connected ones.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 
 #include "base/time.hpp"
 #include "cluster/cluster.hpp"
@@ -37,11 +38,20 @@ class OperatorWrites final : public ControlPart {
   /// far (at most cluster.suback_wait), and then until the disk has it (at most cluster.forward_ack_wait).
   void await(OperationId operation, Now now) {
     // `now` may be the start of a long operation.
-    now.mono = std::max(now.mono, last_turn_);
+    now.mono = std::max(now.mono, last_turn_.mono);
     peer_gate_.wait(operation, config_.suback_wait, now);
   }
+  /// Ends in ControlPorts::operation_done() after `duration`.
+  void start_timer(OperationId operation, Duration duration) {
+    timers_.emplace(last_turn_.mono + duration, operation);
+  }
+  /// False: it has already expired.
+  bool cancel_timer(OperationId operation) {
+    return std::erase_if(timers_, [&](const auto& timer) { return timer.second == operation; }) != 0;
+  }
+  Now last_turn() const { return last_turn_; }
   bool answer_waiting(Now now) override {
-    last_turn_ = now.mono;
+    last_turn_ = now;
     peer_gate_.open(now, [&](OperationId operation) {
       disk_gate_.wait(operation, store_.last(), now.mono + config_.forward_ack_wait);
     });
@@ -49,6 +59,8 @@ class OperatorWrites final : public ControlPart {
       if (!durable) disk_.too_late();
       ports_.operation_done(operation, {});
     });
+    while (!timers_.empty() && timers_.begin()->first <= now.mono)
+      ports_.operation_done(timers_.extract(timers_.begin()).mapped(), {});
     return false;
   }
 
@@ -60,7 +72,8 @@ class OperatorWrites final : public ControlPart {
   DiskWatch& disk_;
   PeerGate<OperationId> peer_gate_;
   DiskGate<OperationId> disk_gate_;
-  TimePoint last_turn_{};
+  std::multimap<TimePoint, OperationId> timers_;
+  Now last_turn_{};
 };
 
 }  // namespace meshmq::node

@@ -294,10 +294,12 @@ void ApiServer::run(const http::Request& request, Call call) {
   }
   const admin::EffectScope scope(context_);
   if (call.all_rights) {
-    call.respond = [effect = scope.completion(changes_something(*call.endpoint)),
-                    respond = std::move(call.respond)](http::Response response) {
-      add_effect_header(response, effect());
-      respond(std::move(response));
+    call.respond = [complete = scope.completion(changes_something(*call.endpoint)),
+                    respond = std::move(call.respond)](http::Response result) {
+      complete([respond, response = std::move(result)](const admin::Effect& effect) mutable {
+        add_effect_header(response, effect);
+        respond(std::move(response));
+      });
     };
   }
   const std::uint64_t count = context_.write_count();

@@ -68,6 +68,9 @@ class RuntimeConfig final : public admin::Configuration {
   bool has_own_value(const std::string& key) const override;
   Result<std::string> acl_text() const override;
   std::optional<std::string> acl_copy_for(const std::string& acl_file) const override;
+  bool affects_access(const std::string& key) const override {
+    return is_access_key(key) || key.starts_with("listener.");
+  }
   bool has_emqx5() const override { return running_.has_emqx5; }
   std::vector<admin::ConfigChange> change(const admin::ConfigValues& values) override;
   std::vector<admin::ConfigChange> try_for_cluster(const admin::ConfigValues& values) const override;
