@@ -111,6 +111,7 @@ void add_translation(emqx5::Translated translated, Layers& layers) {
   append_all(layers.file.errors, translated.errors);
   append_all(layers.file.warnings, translated.warnings);
   layers.emqx5.settings = std::move(translated.settings);
+  layers.emqx5.disabled = std::move(translated.disabled);
   layers.emqx5.defaults = std::move(translated.defaults);
   layers.emqx5.unsupported = std::move(translated.unsupported);
 }
@@ -170,6 +171,8 @@ Translation translate_emqx5(const std::string& file, Variables variables) {
   std::erase_if(variables, [](const auto& variable) { return variable.first.starts_with("MESHMQ_"); });
   Layers layers;
   read_environment_and_emqx5(file, variables, layers);
+  // A file cannot express DisabledGroup::when_enabled.
+  layers.emqx5.disabled.clear();
   const Merged merged = merge(layers);
   Translation result{
       .text = {}, .dangers = merged.unsupported, .notes = merged.warnings, .errors = merged.errors};

@@ -11,6 +11,7 @@
 #include "base/read_all.hpp"
 #include "base/text.hpp"
 #include "config/container_image.hpp"
+#include "config/disabled_groups.hpp"
 #include "config/emqx5/translate.hpp"
 #include "config/emqx5_layer.hpp"
 #include "config/installed.hpp"
@@ -272,6 +273,7 @@ Merged merge_layers(const Layers& layers, bool implies_tls) {
   for (const Source* source : later) add(merged, *source);
   merged.overridden = overrides_of(layers.file, later);
   merged.files = layers.file.files;
+  add_disabled_groups(merged, layers.emqx5);
   inherit_zone_settings(merged);
   drop_options_of_closed_listeners(merged, layers.emqx5.defaults);
   drop_options_of_closed_listeners(merged, layers.emqx5.settings);

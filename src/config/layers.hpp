@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "config/source/disabled_group.hpp"
 #include "config/source/source.hpp"
 
 namespace meshmq::config {
@@ -58,6 +59,7 @@ struct Emqx5Layer {
   std::vector<Setting> settings = {};   ///< they are also part of the file or the environment
   std::vector<Setting> defaults = {};
   std::vector<std::string> unsupported = {};
+  std::vector<DisabledGroup> disabled = {};
 };
 
 /// What was read, before it is put together.
@@ -110,6 +112,7 @@ struct Merged {
   std::vector<std::string> unsupported = {};  ///< see Emqx5Layer
   /// The keys of the listeners that are open only because migration.implied_tls_listeners is on.
   std::vector<std::string> implied_listeners = {};
+  std::vector<std::string> disabled_in_emqx5 = {};  ///< the groups that a DisabledGroup defines
 };
 
 Merged merge(const Layers& layers);

@@ -174,8 +174,26 @@ ConfigChanged reporting_effect(const Context& context, const ConfigValues& value
       };
 }
 
+/// An address makes such a listener the operator's own, without the options of emqx.conf. That must not
+/// happen to one that is being enabled, or is open. Drops an unchanged address, and returns the refusals.
+std::vector<ConfigChange> keep_emqx5_listeners(const Context& context, ConfigValues& values) {
+  const Configuration& running = *context.configuration;
+  for (const auto& one : ConfigValues(values)) {
+    const auto& [key, address] = one;
+    if (address.empty() || !running.is_disabled_in_emqx5(key)) continue;
+    const bool switches = std::ranges::count(values, key + ".enable", &ConfigValues::value_type::first) != 0;
+    if (!switches && running.value_of(key + ".enable") == "false") continue;
+    if (address != running.value_of(key))
+      return {{key, context.name, ConfigResult::refused,
+               "the EMQX 5 configuration defines this listener as disabled: change its address there"}};
+    std::erase(values, one);
+  }
+  return {};
+}
+
 void change_on_members(Context& context, ConfigValues values, ClusterOptions options, Now now,
                        const ConfigChanged& done) {
+  if (const auto refused = keep_emqx5_listeners(context, values); !refused.empty()) return done(refused);
   add_acl_copy(context, values);
   const auto change = std::make_shared<ClusterChange>(
       context, values, options, now,
@@ -293,7 +311,9 @@ void change_config(Context& context, const ConfigValues& values, bool cluster, N
                    const std::function<void(const std::vector<ConfigChange>&)>& done) {
   if (cluster) return change_on_members(context, values, {}, now, done);
   const ConfigChanged finish = reporting_effect(context, values, /*cluster=*/false, done);
-  finish(context.configuration->change(values));
+  ConfigValues own = values;
+  const auto refused = keep_emqx5_listeners(context, own);
+  finish(refused.empty() ? context.configuration->change(own) : refused);
 }
 
 Json entry_json(const ConfigEntry& entry) {

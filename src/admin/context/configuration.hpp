@@ -78,6 +78,8 @@ class Configuration {
   virtual bool affects_access(const std::string& /*key*/) const { return false; }
   /// Whether files or variables of EMQX 5 are among the sources.
   virtual bool has_emqx5() const { return false; }
+  /// Whether the group has the definition that an EMQX 5 configuration disables, even if it is enabled now.
+  virtual bool is_disabled_in_emqx5(const std::string& /*group*/) const { return false; }
   /// For this node; kept for its next start.
   virtual std::vector<ConfigChange> change(const ConfigValues& values) = 0;
   /// What would become of them if they held on all nodes; nothing is changed.

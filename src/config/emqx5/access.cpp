@@ -24,7 +24,7 @@ std::vector<Place> enabled_items(Translator& t, const Place& list) {
   std::vector<Place> items;
   if (list && list.value->is_scalar() && !list.value->text.empty()) t.refuse(list, "expected a list");
   for (const Place& item : list.items()) {
-    if (t.flag(item["enable"], true)) {
+    if (t.flag(item["enable"], true) || item.path == t.assumed_enabled) {
       items.push_back(item);
     } else {
       t.accept(item);

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/text.hpp"
@@ -195,9 +196,14 @@ std::string backend_name(const std::string& type) {
 }
 
 std::string translate_backend(Translator& t, const Place& place, const std::string& kind, Purpose purpose) {
-  const std::vector<std::string> names = backends_of_kind(kind);
+  std::vector<std::string> names = backends_of_kind(kind);
+  // Disabled backends are numbered downwards, because saved settings may rely on the low numbers.
+  const bool is_spare = (place.path + ".").starts_with(t.assumed_enabled + ".");
+  if (is_spare) std::ranges::reverse(names);
   for (const std::string& name : names) {
+    if (std::ranges::count(t.spare_backends, name) != 0) continue;
     if (!fits_backend(t, place, name, purpose)) continue;
+    if (is_spare) t.spare_backends.push_back(name);
     write_backend(t, place, name, purpose);
     if (purpose == Purpose::authentication) t.chains.authenticators[name] = hocon::to_json(*place.value);
     return name;

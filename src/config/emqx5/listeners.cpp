@@ -24,7 +24,7 @@ bool is_tls_kind(std::string_view kind) {
 bool is_enabled(Translator& t, const Place& listener) {
   if (listener.is(hocon::Kind::text) && listener.value->text == "marked_for_deletion") return false;
   const bool old_spelling = t.flag(listener["enabled"], true);
-  return t.flag(listener["enable"], true) && old_spelling;
+  return (t.flag(listener["enable"], true) && old_spelling) || listener.path == t.assumed_enabled;
 }
 
 /// `100/s`, `1MB/10s` or `100` as Type::rate; empty if there is no limit.

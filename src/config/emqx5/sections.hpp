@@ -49,6 +49,11 @@ std::string translate_backend(Translator& t, const Place& place, const std::stri
 /// `password_hash_algorithm` in the form of auth.pgsql.password_hash.
 std::string hash_scheme(Translator& t, const Place& algorithm);
 
+// ---- disabled.cpp
+
+/// Omits those that could not be enabled, so that their mistakes do not stop the start.
+std::vector<DisabledGroup> translate_disabled(const Deployment& deployment, const Host& host);
+
 // ---- later_versions.cpp
 
 bool is_harmless_later_key(const Place& place);

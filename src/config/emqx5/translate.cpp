@@ -47,6 +47,7 @@ Translated translate(const Deployment& deployment, const Host& host) {
   translate_access(t);
   translate_listeners(t);
   write_auth_orders(t);
+  t.result().disabled = translate_disabled(deployment, host);
   translate_services(t);
   translate_rules(t);
   translate_exhook(t);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "config/emqx5/deployment.hpp"
+#include "config/source/disabled_group.hpp"
 #include "config/source/source.hpp"
 #include "rule/contract/definitions.hpp"
 
@@ -22,6 +23,7 @@ struct Translated {
   /// EMQX's defaults where they differ from MeshMQ's; any source overrides them. A listener among them is
   /// opened only if no source names one, or if it has keeps_default_listener.
   std::vector<Setting> defaults{};
+  std::vector<DisabledGroup> disabled{};
   std::vector<std::string> errors{};
   std::vector<std::string> unsupported{};  ///< may restrict access or form the cluster, and is not applied
   std::vector<std::string> warnings{};

@@ -96,6 +96,10 @@ class Translator {
   const Host& host;
   const Place root;
   Chains chains;
+  /// The path of a disabled listener or backend that counts as enabled; see translate_disabled().
+  std::string assumed_enabled;
+  /// The backends of such items, including those of earlier translations.
+  std::vector<std::string> spare_backends;
   /// What copy() was asked for, in order and even if unset: EMQX's path, and the key.
   std::vector<std::pair<std::string, std::string>> copied;
 

@@ -238,6 +238,10 @@ Result<void> ChainChanges::replace(const std::string& backend, const json::Value
 
 void ChainChanges::set_enabled(const std::string& backend, bool enabled) {
   if (backend == "file") return keys_.set("enable_acl_file", enabled ? "" : "off");
+  if (running_.is_disabled_in_emqx5(backend)) {
+    if (!enabled) return;
+    keys_.set(fmt::format("auth.{}.enable", backend), "true");
+  }
   excluded_.erase(backend);
   if (!enabled) excluded_.insert(backend);
   if (!authenticates()) return;
@@ -259,7 +263,9 @@ void ChainChanges::erase(const std::string& backend) {
 }
 
 void ChainChanges::reorder(const std::vector<std::string>& backends) {
-  auto next = backends.begin();
+  std::vector<std::string> members = backends;
+  std::erase_if(members, [this](const std::string& name) { return running_.is_disabled_in_emqx5(name); });
+  auto next = members.begin();
   for (std::string& name : order_) {
     if (std::ranges::count(backends, name) > 0) name = *next++;
   }

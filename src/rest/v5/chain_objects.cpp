@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "config/emqx5/translator.hpp"
 #include "config/schema/numbered_backends.hpp"
+#include "config/source/disabled_group.hpp"
 #include "json/json.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/access/inline_acl.hpp"
@@ -108,7 +109,7 @@ std::vector<std::string> ChainObjects::whole_order(Chain chain) const {
 
 bool ChainObjects::is_enabled(Chain chain, const std::string& backend) const {
   if (backend == "file") return typed_value(entries_.at("enable_acl_file")).boolean();
-  return std::ranges::count(configured_order(chain), "-" + backend) == 0;
+  return !is_disabled_in_emqx5(backend) && std::ranges::count(configured_order(chain), "-" + backend) == 0;
 }
 
 bool ChainObjects::serves_other_zone(Chain chain, const std::string& backend) const {
@@ -147,7 +148,28 @@ std::vector<std::string> ChainObjects::backends(Chain chain) const {
     };
     if (is_enabled(chain, name) || std::ranges::none_of(all, replaces_it)) names.push_back(name);
   }
+  add_disabled_in_emqx5(chain, names);
   return names;
+}
+
+bool ChainObjects::is_disabled_in_emqx5(const std::string& backend) const {
+  const auto found = entries_.find(fmt::format("auth.{}.enable", backend));
+  return found != entries_.end() && found->second.source == config::disabled_origin &&
+         found->second.value == "false";
+}
+
+void ChainObjects::add_disabled_in_emqx5(Chain chain, std::vector<std::string>& names) const {
+  for (const char* kind : {"jwt", "http", "pgsql", "mysql", "redis", "mongo"}) {
+    for (const std::string& name : config::backends_of_kind(kind)) {
+      if (!is_disabled_in_emqx5(name) || std::ranges::count(names, kind, config::kind_of_backend) != 0)
+        continue;
+      const bool authorizes = std::ranges::any_of(entries_, [&](const auto& one) {
+        return one.second.source == config::disabled_origin &&
+               one.first.starts_with(fmt::format("auth.{}.acl_", name)) && !one.first.ends_with("claim_name");
+      });
+      if (authorizes == (chain == Chain::authorization)) names.push_back(name);
+    }
+  }
 }
 
 bool ChainObjects::serves_both(std::string_view backend) const {

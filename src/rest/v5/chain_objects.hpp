@@ -36,8 +36,11 @@ class ChainObjects {
   std::vector<std::string> whole_order(Chain chain) const;
   /// The default zone's auth_order or acl_order.
   const std::vector<std::string>& configured_order(Chain chain) const;
+  /// Whether the EMQX 5 configuration disables it, so that it is not among the chain's members.
+  bool is_disabled_in_emqx5(const std::string& backend) const;
 
  private:
+  void add_disabled_in_emqx5(Chain chain, std::vector<std::string>& names) const;
   bool is_enabled(Chain chain, const std::string& backend) const;
   bool takes_part(Chain chain, const std::string& backend) const;
   json::Value object_of(Chain chain, const std::string& backend) const;

@@ -1,6 +1,7 @@
 #pragma once
 // What `conf set`, `conf reload` and SIGHUP do to a running node.
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <optional>
@@ -70,6 +71,9 @@ class RuntimeConfig final : public admin::Configuration {
   std::optional<std::string> acl_copy_for(const std::string& acl_file) const override;
   bool affects_access(const std::string& key) const override {
     return is_access_key(key) || key.starts_with("listener.");
+  }
+  bool is_disabled_in_emqx5(const std::string& group) const override {
+    return std::ranges::count(desired_.disabled_in_emqx5, group) != 0;
   }
   bool has_emqx5() const override { return running_.has_emqx5; }
   std::vector<admin::ConfigChange> change(const admin::ConfigValues& values) override;

@@ -107,6 +107,7 @@ node::SettingHashes setting_hashes(const config::Merged& merged, std::string_vie
     const config::Key* row = is_cluster_wide(key) ? config::find_key(key) : nullptr;
     // A pin makes this node behave like the members that are not upgraded yet, and lack the key.
     if (row == nullptr || setting.origin == config::pin_origin) continue;
+    if (setting.origin == config::disabled_origin) continue;
     const std::string value = canonical_value(*row, setting.value);
     if (value != canonical_value(*row, row->fallback)) {
       hashes[key] = one_way_hash(value);

@@ -1,0 +1,11 @@
+#pragma once
+// Merges the listeners and backends that an EMQX 5 configuration disables.
+
+#include "config/layers.hpp"
+
+namespace meshmq::config {
+
+/// Call it after all sources, whose values take precedence.
+void add_disabled_groups(Merged& merged, const Emqx5Layer& layer);
+
+}  // namespace meshmq::config
