@@ -119,7 +119,7 @@ struct ControlParts {
   AccessAdmin access;
   DynamicSecurity dynsec{access, tables, writer, ports, log};
   Admissions admissions;
-  JoinConflicts join_conflicts{cluster, tables, durable, log};
+  JoinConflicts join_conflicts{cluster, tables, durable, access.accounts(), log};
   Watches watches;
   Wills wills;
   Evacuation evacuation;

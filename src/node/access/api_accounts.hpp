@@ -76,6 +76,9 @@ class ApiAccounts {
   /// Sorted by name.
   std::vector<std::pair<std::string, Administrator>> administrators() const;
 
+  /// dashboard.default_user.login, if this node's files give it a password other than the well-known one.
+  std::string configured_administrator;
+
   LoginTokens& tokens() { return tokens_; }
   SsoTokens& sso_tokens() { return sso_tokens_; }
 

@@ -34,7 +34,7 @@ std::string describe_access_entries(SharedTable table, const std::vector<std::st
 
 }  // namespace
 
-void JoinConflicts::follow_membership() {
+void JoinConflicts::follow_membership(Now now) {
   const cluster::Membership& membership = cluster_.membership();
   const bool was_alone = std::exchange(was_alone_, membership.alone());
   if (std::exchange(cluster_id_, membership.id()) == membership.id()) return;
@@ -53,6 +53,19 @@ void JoinConflicts::follow_membership() {
     };
     tables_.rows_of(row.table).for_each(cluster::BucketSet().set(), remember);
   }
+  if (yields) yield_dashboard_password(now);
+}
+
+/// A password in the members' files is no row, so even a backdated one would override it. The tombstone is
+/// backdated too, and loses to a password that the cluster has stored.
+void JoinConflicts::yield_dashboard_password(Now now) {
+  const auto table = before_.find(SharedTable::administrators);
+  if (table == before_.end()) return;
+  const auto row = table->second.find(accounts_.configured_administrator);
+  if (row == table->second.end()) return;
+  const cluster::RowStamp stamp{static_cast<std::uint64_t>(now.wall) << 16, row->second.stamp.writer};
+  if (!tables_.rows_of(table->first).apply(row->first, stamp, {})) return;
+  backdate(table->first);
 }
 
 void JoinConflicts::backdate(SharedTable table) {
@@ -64,6 +77,7 @@ void JoinConflicts::backdate(SharedTable table) {
 std::vector<std::string> JoinConflicts::compare() const {
   std::vector<std::string> replaced;
   std::vector<std::string> brought;
+  bool overrides_files = false;
   for (const auto& item : before_) {
     Versions current;
     const auto note = [&](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
@@ -76,6 +90,7 @@ std::vector<std::string> JoinConflicts::compare() const {
       if (current[key].value_hash != former.value_hash) lost.push_back(key);
       if (current[key].stamp == former.stamp) kept.push_back(key);
     }
+    if (item.first == SharedTable::administrators && !kept.empty()) overrides_files = true;
     if (!lost.empty()) replaced.push_back(describe_access_entries(item.first, lost));
     if (!kept.empty()) brought.push_back(describe_access_entries(item.first, kept));
   }
@@ -86,6 +101,10 @@ std::vector<std::string> JoinConflicts::compare() const {
   if (!brought.empty())
     lines.push_back(
         fmt::format("entries of this node now apply to the whole cluster: {}", fmt::join(brought, "; ")));
+  if (overrides_files)
+    lines.emplace_back(
+        "a dashboard password of this node overrides the members' dashboard.default_user.password if it is "
+        "that user's: see `admins passwd`");
   return lines;
 }
 

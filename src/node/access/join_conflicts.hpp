@@ -8,6 +8,7 @@
 
 #include "base/log.hpp"
 #include "cluster/cluster.hpp"
+#include "node/access/api_accounts.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/tables/durable_tables.hpp"
 #include "node/tables/shared_tables.hpp"
@@ -19,14 +20,15 @@ namespace meshmq::node {
 /// other joins either side may be production, so the outcome is only reported. Thread rule: one owner.
 class JoinConflicts final : public ControlPart {
  public:
-  JoinConflicts(const cluster::Cluster& cluster, SharedTables& tables, DurableTables& durable, Logger log)
-      : cluster_(cluster), tables_(tables), durable_(durable), log_(log) {}
+  JoinConflicts(const cluster::Cluster& cluster, SharedTables& tables, DurableTables& durable,
+                const ApiAccounts& accounts, Logger log)
+      : cluster_(cluster), tables_(tables), durable_(durable), accounts_(accounts), log_(log) {}
 
   /// The entries that the last join has replaced here, and those that it has brought to the cluster.
   std::vector<std::string> warnings() const { return before_.empty() ? warnings_ : compare(); }
 
-  void peer(const PeerEvent&, Now) override { follow_membership(); }
-  void write_rows(Now) override { follow_membership(); }
+  void peer(const PeerEvent&, Now now) override { follow_membership(now); }
+  void write_rows(Now now) override { follow_membership(now); }
   void tick(Now now) override;
 
  private:
@@ -36,13 +38,15 @@ class JoinConflicts final : public ControlPart {
   };
   using Versions = std::map<std::string, Version, std::less<>>;
 
-  void follow_membership();
+  void follow_membership(Now now);
+  void yield_dashboard_password(Now now);
   void backdate(SharedTable table);
   std::vector<std::string> compare() const;
 
   const cluster::Cluster& cluster_;
   SharedTables& tables_;
   DurableTables& durable_;
+  const ApiAccounts& accounts_;
   const Logger log_;
   cluster::ClusterId cluster_id_ = cluster_.membership().id();
   bool was_alone_ = cluster_.membership().alone();

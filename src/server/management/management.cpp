@@ -75,6 +75,12 @@ std::string address(const std::string& host, std::uint16_t port) {
   return fmt::format(fmt::runtime(ipv6 ? "[{}]:{}" : "{}:{}"), host, port);
 }
 
+void note_configured_administrator(admin::Context& context) {
+  const admin::Defaults::Pair& user = context.defaults.user;
+  context.control.access().accounts().configured_administrator =
+      user.secret == admin::well_known_password ? "" : user.id;
+}
+
 }  // namespace
 
 Management::Management(boost::asio::io_context& io, const config::Config& config, Logger log)
@@ -105,6 +111,7 @@ void Management::add_http_listener(std::string_view name, const config::HttpList
 void Management::attach(admin::Context& context, Event event) {
   event_ = std::move(event);
   context.defaults = defaults_of(config_);
+  note_configured_administrator(context);
   api_ = std::make_unique<rest::ApiServer>(context, settings_of(config_), log_);
   feed_ = std::make_unique<rest::Feed>(*api_, net::read_clock);
   configure_sso(config_.management.oidc);
@@ -112,6 +119,7 @@ void Management::attach(admin::Context& context, Event event) {
 
 void Management::reconfigure(const config::Config& config) {
   api_->context().defaults = defaults_of(config);
+  note_configured_administrator(api_->context());
   api_->reconfigure(settings_of(config));
   http_.post([this, hosts = api_->settings().hosts] { hosts_ = hosts; });
   configure_sso(config.management.oidc);

@@ -1,6 +1,7 @@
 """A join never silently overrides the cluster's access."""
 
 from harness import SceneTest, eventually, eventually_equal, main, wait_running
+from rest_api import Api
 from support.findings import cleared, found
 from support.key_rows import BAD_PASSWORD, OK
 from support.live_access import login_code
@@ -34,6 +35,22 @@ class Joins(SceneTest):
         self.assert_password(nodes, "gone", "production", "test")
         self.assert_password(nodes, "bob", "first", "second")
         eventually(lambda: third.ctl("cluster", "verify", code=None).code == 0, "equal tables")
+
+    def test_the_cluster_keeps_its_dashboard_password(self):
+        settings = CLOSED | {"dashboard.listener.http": "127.0.0.1:0", "dashboard.default_user.password": "of-the-file"}
+        nodes = self.scene.cluster(2, settings=settings)
+
+        def accepted(node):
+            logins = ({"username": "admin", "password": one} for one in ("of-the-file", "stored-one", "new-node"))
+            return [one["password"] for one in logins if Api(node).raw("POST", "/api/v5/login", one).status == 200]
+
+        for password in "of-the-file", "stored-one":
+            nodes.append(new := self.scene.node(settings=settings).start())
+            new.ctl("admins", "passwd", "admin", "new-node")
+            self.assertRegex(new.ctl("cluster", "join", nodes[0].name).err, r"replaced or deleted.*admin")
+            self.assertEqual([accepted(nodes[0]), accepted(new)], [[password]] * 2)
+            eventually(lambda: new.ctl("cluster", "verify", code=None).code == 0, "equal tables")
+            nodes[0].ctl("admins", "passwd", "admin", "stored-one")
 
     def test_a_former_member_yields_too(self):
         first, _, third = nodes = self.scene.cluster(3, settings=CLOSED)
