@@ -1,40 +1,35 @@
 #pragma once
 // Whether files have changed since they were read.
 
+#include <array>
 #include <cstdint>
-#include <filesystem>
+#include <optional>
 #include <string>
-#include <system_error>
-#include <utility>
 #include <vector>
 
 namespace meshmq::tls {
 
-/// Time and size of each file. Thread rule: one owner.
+/// A hash of each file's contents. A file that becomes readable or unreadable has changed too. Thread rule:
+/// one owner.
 class FileStamps {
  public:
   /// Records the files' state. Call it before reading them, so that a change during the read is detected.
-  void take(std::vector<std::string> paths) {
-    paths_ = std::move(paths);
-    stamps_ = read();
-  }
-  bool changed() const { return read() != stamps_; }
+  void take(std::vector<std::string> paths);
+  bool changed() const;
 
  private:
-  using Stamp = std::pair<std::filesystem::file_time_type, std::uintmax_t>;
+  struct Watched {
+    std::string path;
+    std::uint64_t taken = 0;
+    std::uint64_t hash = 0;
+    /// Device, inode and status change time as of `hash`. HTTP clients check their files at every request,
+    /// so a file is read again only if these differ.
+    std::optional<std::array<std::uint64_t, 4>> status{};
 
-  std::vector<Stamp> read() const {
-    std::vector<Stamp> result;
-    for (const std::string& path : paths_) {
-      std::error_code ignored;
-      result.emplace_back(std::filesystem::last_write_time(path, ignored),
-                          std::filesystem::file_size(path, ignored));
-    }
-    return result;
-  }
+    std::uint64_t current_hash();
+  };
 
-  std::vector<std::string> paths_;
-  std::vector<Stamp> stamps_;
+  mutable std::vector<Watched> files_;
 };
 
 }  // namespace meshmq::tls

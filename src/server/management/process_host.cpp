@@ -231,10 +231,20 @@ Result<void> ProcessHost::reload(Tls& tls, const std::string& whose) {
   for (const std::string& warning : warnings) log.warning("{}", warning);
   if (reloaded) {
     log.log(LogLevel::notice, "{}: certificates reloaded", whose);
+    failed_reloads_.erase(whose);
   } else {
+    failed_reloads_.insert(whose);
     log.error("{}: reload failed, keeping the previous certificates: {}", whose, reloaded.error().message);
   }
   return reloaded;
+}
+
+/// A load can fail although the files are right, as for lack of descriptors. A retry fails silently.
+template <class Tls>
+void ProcessHost::reload_if_due(Tls& tls, const std::string& whose) {
+  std::vector<std::string> unlogged;
+  if (tls.files_changed() || (failed_reloads_.contains(whose) && tls.reload(unlogged)))
+    (void)reload(tls, whose);
 }
 
 std::vector<admin::CertificateReload> ProcessHost::reload_certificates() {
@@ -272,14 +282,13 @@ std::vector<admin::CertificateExpiry> ProcessHost::certificates() const {
 void ProcessHost::reload_changed_certificates() {
   client_certificates_.refresh_if_changed();
   for (Entry& entry : entries_) {
-    if (entry.tls && entry.tls->files_changed()) reload(*entry.tls, "Listener " + entry.options.name);
+    if (entry.tls) reload_if_due(*entry.tls, "Listener " + entry.options.name);
   }
   if (management_ != nullptr) {
-    management_->for_each_tls([&](const std::string& id, net::TlsListener& tls) {
-      if (tls.files_changed()) reload(tls, "Listener " + id);
-    });
+    management_->for_each_tls(
+        [&](const std::string& id, net::TlsListener& tls) { reload_if_due(tls, "Listener " + id); });
   }
-  if (dist_tls_ && dist_tls_->files_changed()) reload(*dist_tls_, std::string(dist_tls_name));
+  if (dist_tls_) reload_if_due(*dist_tls_, std::string(dist_tls_name));
 }
 
 admin::RuntimeInfo ProcessHost::runtime() const {

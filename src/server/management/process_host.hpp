@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -57,7 +58,7 @@ class ProcessHost final : public admin::Host {
   /// The port of a running listener; otherwise 0.
   std::uint16_t port_of(std::string_view id) const;
   std::string address_of(std::string_view id) const;
-  /// Reads the certificates whose files look different, and logs it.
+  /// Reads the certificates whose files have changed or failed to load, and logs it.
   void reload_changed_certificates();
 
   std::string_view version() const override;
@@ -111,6 +112,8 @@ class ProcessHost final : public admin::Host {
   bool manages(std::string_view id) const { return management_ != nullptr && Management::is_one(id); }
   template <class Tls>
   Result<void> reload(Tls& tls, const std::string& whose);
+  template <class Tls>
+  void reload_if_due(Tls& tls, const std::string& whose);
 
   std::span<net::WorkerThread* const> workers_;
   LogOutput& log_;
@@ -122,6 +125,7 @@ class ProcessHost final : public admin::Host {
   std::vector<Entry> entries_;
   std::shared_ptr<const tls::TicketKeys> ticket_keys_;
   std::shared_ptr<net::DistTls> dist_tls_;
+  std::set<std::string> failed_reloads_;
   ClientCertificates client_certificates_;
   Management* management_ = nullptr;
   sinks::Service* sinks_ = nullptr;
