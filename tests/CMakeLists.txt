@@ -185,6 +185,7 @@ meshmq_e2e_test(durability/return_order)
 
 meshmq_e2e_test(limits/bulk_requests)
 meshmq_e2e_test(limits/devices)
+meshmq_e2e_test(limits/inflated_payloads)
 meshmq_e2e_test(limits/input_checks)
 meshmq_e2e_test(limits/large_tables threads)
 meshmq_e2e_test(limits/limits)

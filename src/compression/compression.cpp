@@ -34,11 +34,13 @@ Result<std::string> compress(std::string_view bytes, Format format, Level level)
   return out;
 }
 
-Result<std::string> decompress(std::string_view bytes, Format format, std::size_t bytes_max) {
+Result<std::string> decompress(std::string_view bytes, Format format, std::size_t bytes_max,
+                               std::size_t* produced) {
   std::string out;
   const auto read = [bytes](std::uint64_t offset) { return bytes.substr(offset); };
   const auto take = [&](std::string_view piece) { return out.append(piece).size() <= bytes_max; };
   const Result<StreamEnd> end = decompress_stream(format, read, take);
+  if (produced != nullptr) *produced = out.size();
   if (!end) return tl::unexpected(end.error());
   if (*end == StreamEnd::stopped)
     return fail(Errc::limit_exceeded, fmt::format("the decompressed data exceeds {} bytes", bytes_max));

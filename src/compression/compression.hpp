@@ -25,7 +25,9 @@ enum class Level : std::uint8_t { standard, fastest };
 Result<std::string> compress(std::string_view bytes, Format format, Level level = Level::standard);
 
 /// Fails with `limit_exceeded` beyond `bytes_max`, and with `malformed` for damaged or truncated data.
-Result<std::string> decompress(std::string_view bytes, Format format, std::size_t bytes_max);
+/// `produced` receives the size of the output, also after a failure.
+Result<std::string> decompress(std::string_view bytes, Format format, std::size_t bytes_max,
+                               std::size_t* produced = nullptr);
 
 /// Returns the input from `offset` on, or a part of it that stays valid until the next call.
 using ReadPiece = std::function<Result<std::string_view>(std::uint64_t offset)>;

@@ -4,6 +4,14 @@
 
 namespace meshmq::broker {
 
+Throttling::Throttling(World& world, Pacing& pacing) : world_(world), pacing_(pacing) {
+  pacing.on_inflated = [this](const Channel& channel, std::size_t bytes, Now now) {
+    if (Client* client = client_of(channel))
+      client->bytes_in.take(limit(*client, &RateLimits::bytes_in), bytes, now.mono);
+  };
+  reconfigured();
+}
+
 Throttling::Decision Throttling::judge(Channel& channel, const mqtt::Publish* publish, std::size_t bytes,
                                        Now now) {
   Client* client = channel.state == ChannelState::connected ? client_of(channel) : nullptr;

@@ -34,7 +34,7 @@ class Throttling {
     explicit operator bool() const { return waits || refusal; }
   };
 
-  Throttling(World& world, Pacing& pacing) : world_(world), pacing_(pacing) { reconfigured(); }
+  Throttling(World& world, Pacing& pacing);
 
   /// False while no client has a limit: judge() need not be called.
   bool on() const { return on_; }

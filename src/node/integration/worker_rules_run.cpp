@@ -144,9 +144,10 @@ bool WorkerRules::run_rule(Active& active, const Step& step) {
   if (!active.forwards || !compiled.statement->selects_all()) {
     // A prediction must not change the node's store; the evaluator's own takes its writes.
     rule::KvStore* const store = predicting_ ? nullptr : config_.rules.store.get();
-    results = evaluator_.run(*compiled.statement, *step.event,
-                             {config_.name, compiled.id, now_, &entropy_, store, &config_.rules.variables,
-                              &births_.known(), compiled.read_columns ? &*compiled.read_columns : nullptr});
+    results = evaluator_.run(
+        *compiled.statement, *step.event,
+        {config_.name, compiled.id, now_, &entropy_, store, &config_.rules.variables, &births_.known(),
+         compiled.read_columns ? &*compiled.read_columns : nullptr, &inflated_bytes});
   }
   RuleCounters& counted = counts(active);
   if (!results) {

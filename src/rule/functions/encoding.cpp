@@ -101,7 +101,10 @@ constexpr Function encoding_table[] = {
 }  // namespace
 
 Value inflated_text(const Call& c, std::string_view bytes, compression::Format format) {
-  const Result<std::string> out = compression::decompress(bytes, format, limits::decompressed_bytes);
+  std::size_t inflated = 0;
+  const Result<std::string> out =
+      compression::decompress(bytes, format, limits::decompressed_bytes, &inflated);
+  if (std::size_t* largest = c.environment.inflated_bytes) *largest = std::max(*largest, inflated);
   if (out) return c.work.text(*out);
   if (out.error().code != Errc::limit_exceeded) return c.stop(out.error().message);
   return c.work.stop_at_limit("the decompressed data", limits::decompressed_bytes >> 20, "MiB");

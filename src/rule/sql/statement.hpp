@@ -88,6 +88,8 @@ struct Environment {
   SparkplugBirths* births = nullptr;  ///< nullptr: aliases are not resolved
   /// The columns of the results that the caller will read; nullptr: all.
   const std::vector<std::string>* read_columns = nullptr;
+  /// If set, it is raised to the size of the largest text that a function decompresses.
+  std::size_t* inflated_bytes = nullptr;
 };
 
 /// One for each worker; it reuses its memory.

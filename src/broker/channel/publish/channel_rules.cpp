@@ -44,7 +44,11 @@ void Publishing::apply_rules(const mqtt::Message& message, const Entry& entry, P
   Events& events = world_.observation.events;
   // The publisher's own earlier events come first in its lanes.
   if (events.has_outputs()) emit_events(now);
-  if (events.rules().evaluate(publish_event(message, entry.client(message)), outputs_)) result.matched = true;
+  RulePort& rules = events.rules();
+  rules.inflated_bytes = 0;
+  if (rules.evaluate(publish_event(message, entry.client(message)), outputs_)) result.matched = true;
+  if (rules.inflated_bytes != 0 && entry.publisher != nullptr) [[unlikely]]
+    pacing_.charge_inflated(*entry.publisher, rules.inflated_bytes, now);
   if (outputs_.empty()) return;
   add_result(result, emit(outputs_, token, now, message.will() != mqtt::WillKind::none));
   outputs_.clear();

@@ -10,11 +10,24 @@ void Pacing::slow_down(std::string_view client_id, Now now) {
   pause(*world_.channels.find(session->conn), now);
 }
 
-void Pacing::pause(Channel& channel, Now now) {
+void Pacing::pause(Channel& channel, Now now, Duration length) {
   if (!is_open(channel.state) || (channel.paused & static_cast<std::uint16_t>(PauseReason::pace)) != 0)
     return;
   world_.sender.pause(channel, PauseReason::pace);
-  paused_.push_back({channel.conn, channel.generation, now.mono + pause_time});
+  const TimePoint until = now.mono + length;
+  paused_.insert(std::ranges::upper_bound(paused_, until, {}, &Paused::until),
+                 {channel.conn, channel.generation, until});
+}
+
+void Pacing::charge_inflated(const Session& publisher, std::size_t bytes, Now now) {
+  Channel* channel = publisher.online ? world_.channels.find(publisher.conn) : nullptr;
+  if (channel == nullptr) return;
+  on_inflated(*channel, bytes, now);
+  const auto mebibytes = static_cast<int>((inflated_[channel->conn.value] += bytes) >> 20);
+  if (mebibytes == 0) return;
+  inflated_.erase(channel->conn.value);
+  ++world_.metrics.rate_limit_inflated_bytes;
+  pause(*channel, now, mebibytes * pause_time);
 }
 
 void Pacing::count(Channel& channel, std::size_t bytes, Now now) {
@@ -47,6 +60,7 @@ void Pacing::work(Now now) {
 
 void Pacing::tick(Now now) {
   published_.clear();
+  inflated_.clear();
   world_.delivery.overload().tick(now);
 }
 

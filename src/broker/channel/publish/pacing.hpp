@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
@@ -23,8 +24,12 @@ class Pacing {
   void slow_down(std::string_view client_id, Now now);
   /// Under memory pressure: records the bytes that this client has published.
   void count(Channel& channel, std::size_t bytes, Now now);
-  /// Pauses reading from the client for `pause_time`.
-  void pause(Channel& channel, Now now);
+  /// A rule has decompressed a message of this client. Each MiB within a tick costs it one `pause_time`.
+  void charge_inflated(const Session& publisher, std::size_t bytes, Now now);
+  /// Charges those bytes to the client's rate limit.
+  std::function<void(const Channel&, std::size_t bytes, Now)> on_inflated;
+  /// Pauses reading from the client, unless it is paused already.
+  void pause(Channel& channel, Now now, Duration length = pause_time);
   void work(Now now);
   void tick(Now now);
 
@@ -40,6 +45,7 @@ class Pacing {
   World& world_;
   std::vector<Paused> paused_;                                ///< ordered by the end of the pause
   std::unordered_map<std::uint32_t, std::size_t> published_;  ///< bytes since the last tick, by ConnId
+  std::unordered_map<std::uint32_t, std::size_t> inflated_;   ///< likewise
 };
 
 }  // namespace meshmq::broker

@@ -24,6 +24,9 @@ class RulePort {
   virtual void predict(const mqtt::Event& event, RuleOutputs& outputs) = 0;
   /// A record that nobody waits for was dropped, because its lane is full.
   virtual void dropped(const mqtt::Message& record) = 0;
+
+  /// Evaluations raise it to the size of the largest text that they decompress. Its reader resets it.
+  std::size_t inflated_bytes = 0;
 };
 
 }  // namespace meshmq::broker
