@@ -5,6 +5,7 @@
 #include "node/cluster_settings.hpp"
 #include "node/contract/hand_out.hpp"
 #include "node/control_parts.hpp"
+#include "node/tables/quarantine_notes.hpp"
 
 namespace meshmq::node {
 
@@ -21,6 +22,7 @@ void Control::pass_on(Now now) {
   parts_->events.pass_on(parts_->list, now);
 }
 void Control::load(StoreArea area, std::string_view key, std::string_view value) {
+  if (area == about_store) parts_->stored_wills.load(key, value);
   parts_->restoring.load(area, key, value);
 }
 void Control::loaded(bool complete, Now now) {

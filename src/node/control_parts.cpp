@@ -42,6 +42,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       admissions(config, access, ports),
       watches(config, tables, writer, ports),
       wills(config, ports, incarnation, submissions, cluster, sessions.moves(), log),
+      stored_wills(config, incarnation, store, for_stored_wills()),
       evacuation(config, ports, cluster, sessions.moves(), log),
       discovery(config, ports, cluster, log, ~seed),
       copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions,
@@ -91,6 +92,20 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   succession.is_needed = [this] { return copies.any_durable(); };
   succession.has_room = [this](const std::string& node) { return copies.has_room(node); };
   events.write_rows(now);
+}
+
+StoredWills::Node ControlParts::for_stored_wills() {
+  return {
+      .serves_clients = [this] { return opening.ready() && !submissions.paused(); },
+      .has_all_members =
+          [this] {
+            return cluster.is_in_sync() &&
+                   cluster.available_peers().size() == cluster.membership().others().size();
+          },
+      .has_session = [this](std::string_view id) { return sessions.moves().newest_running(id).has_value(); },
+      .retained = [this](std::string_view topic) { return messages.retained_store().find(topic); },
+      .publish = [this](const mqtt::MessagePtr& will, Submissions::Done done,
+                        Now now) { submissions.submit(will, broker::Origin::will, std::move(done), now); }};
 }
 
 IntegrationContext ControlParts::lane_context() {

@@ -58,6 +58,7 @@
 #include "node/tables/store_writer.hpp"
 #include "node/upkeep.hpp"
 #include "node/watches/watches.hpp"
+#include "node/wills/stored_wills.hpp"
 #include "node/wills/wills.hpp"
 
 namespace meshmq::node {
@@ -74,7 +75,8 @@ struct ControlParts {
                     store_limit, integration, opening, access, dynsec, admissions, reviews, settings, watches,
                     sessions, subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep, succession, leave, disk_fence, pause, queues, join_conflicts, invariants);
+                    upkeep, succession, leave, disk_fence, pause, queues, join_conflicts, stored_wills,
+                    invariants);
   }
 
   ManagedParts managed() {
@@ -87,6 +89,7 @@ struct ControlParts {
   std::string_view check() const;
   /// For the parts that own lanes.
   IntegrationContext lane_context();
+  StoredWills::Node for_stored_wills();
 
   Config config;
   ControlPorts& ports;
@@ -122,6 +125,7 @@ struct ControlParts {
   JoinConflicts join_conflicts{cluster, tables, durable, access.accounts(), log};
   Watches watches;
   Wills wills;
+  StoredWills stored_wills;
   Evacuation evacuation;
   DiscoveryDriver discovery;
   QuotaRelay quotas{config, ports};
