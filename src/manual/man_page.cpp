@@ -66,6 +66,8 @@ std::string meshmq_page() {
                "With init: create a cluster, add a node, or renew the certificates.");
   text +=
       item("--names NAME,...", "With init: other names that clients connect to, such as a load balancer's.");
+  text += item("--devices NAME,...", "With init: issue client certificates for these user names.");
+  text += item("--rsa", "With init: use RSA keys, for devices that do not support ECDSA.");
   text += item("--in-place", "With init: run each node from its folder, without installing the files.");
   text += item("--copy", "With adopt: mark the data as a copy, which runs no sink or bridge.");
   text += item("--verbose", "With version: also print the commit.");

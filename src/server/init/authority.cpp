@@ -76,17 +76,37 @@ Result<std::string> sign_certificate(const CertificateRequest& request, EVP_PKEY
   return write_pem_text([&](BIO* out) { return PEM_write_bio_X509(out, made.get()); });
 }
 
+bool is_rsa_key(const tls::KeyPtr& key) {
+  return key && EVP_PKEY_is_a(key.get(), "RSA") == 1;
+}
+
+/// Mbed TLS 2.28 reads no IP entries, so listeners have their IPv4 addresses as DNS entries too. An IPv6
+/// address would be a malformed one.
+std::string alternative_names(const std::vector<std::string>& hosts, CertificateAuthority::Use use) {
+  std::string names;
+  for (const std::string& host : hosts)
+    names.append(kind_of_host(host) == HostKind::name || is_wildcard_name(host) ? ",DNS:" : ",IP:")
+        .append(host);
+  for (const std::string& host : hosts) {
+    if (use == CertificateAuthority::Use::listeners && kind_of_host(host) == HostKind::ipv4)
+      names.append(",DNS:").append(host);
+  }
+  return names.substr(1);
+}
+
 }  // namespace
 
-Result<std::string> generate_private_key() {
-  const tls::KeyPtr key(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
+Result<std::string> generate_private_key(KeyAlgorithm algorithm) {
+  const tls::KeyPtr key(algorithm == KeyAlgorithm::rsa2048
+                            ? EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", std::size_t{2048})
+                            : EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
   return write_pem_text([&](BIO* out) {
     return key ? PEM_write_bio_PrivateKey(out, key.get(), nullptr, nullptr, 0, nullptr, nullptr) : 0;
   });
 }
 
-Result<CertificateAuthority> CertificateAuthority::create(const std::string& name) {
-  const auto pem = generate_private_key();
+Result<CertificateAuthority> CertificateAuthority::create(const std::string& name, KeyAlgorithm algorithm) {
+  const auto pem = generate_private_key(algorithm);
   if (!pem) return tl::unexpected(pem.error());
   const tls::KeyPtr own_key = parse_pem_key(*pem);
   const CertificateRequest request{name,
@@ -96,6 +116,10 @@ Result<CertificateAuthority> CertificateAuthority::create(const std::string& nam
   return sign_certificate(request, own_key.get(), nullptr, own_key.get()).map([&](const std::string& made) {
     return CertificateAuthority{made, *pem};
   });
+}
+
+KeyAlgorithm CertificateAuthority::algorithm() const {
+  return is_rsa_key(parse_pem_key(key)) ? KeyAlgorithm::rsa2048 : KeyAlgorithm::p256;
 }
 
 int CertificateAuthority::days_of_validity() const {
@@ -117,19 +141,17 @@ Result<std::string> CertificateAuthority::issue(const std::string& subject_key,
     return fail(Errc::invalid_argument, "ca.pem has expired or expires today, so the cluster needs a new CA");
   const tls::KeyPtr subject = parse_pem_key(subject_key);
   if (!subject) return fail(Errc::malformed, "a private key of " + hosts.front() + " is damaged");
-  std::string names;
-  for (const std::string& host : hosts)
-    names.append(names.empty() ? "" : ",")
-        .append(kind_of_host(host) == HostKind::name || is_wildcard_name(host) ? "DNS:" : "IP:")
-        .append(host);
-  const CertificateRequest request{
+  const char* purpose = use == Use::links ? "serverAuth,clientAuth" : "serverAuth";
+  CertificateRequest request{
       hosts.front().substr(0, ub_common_name),
       days,
       {{NID_basic_constraints, "critical,CA:FALSE"},
-       {NID_key_usage, "critical,digitalSignature"},
-       {NID_ext_key_usage, use == Use::links ? "serverAuth,clientAuth" : "serverAuth"},
-       {NID_authority_key_identifier, "keyid"},
-       {NID_subject_alt_name, names}}};
+       {NID_key_usage,
+        is_rsa_key(subject) ? "critical,digitalSignature,keyEncipherment" : "critical,digitalSignature"},
+       {NID_ext_key_usage, use == Use::device ? "clientAuth" : purpose},
+       {NID_authority_key_identifier, "keyid"}}};
+  if (use != Use::device)
+    request.extensions.emplace_back(NID_subject_alt_name, alternative_names(hosts, use));
   return sign_certificate(request, subject.get(), issuer.get(), issuer_key.get());
 }
 

@@ -5,6 +5,8 @@
 #include <strings.h>
 
 #include <algorithm>
+#include <cstring>
+#include <functional>
 
 #include "base/json.hpp"
 #include "base/printable.hpp"
@@ -12,6 +14,18 @@
 #include "json/json.hpp"
 
 namespace meshmq::server {
+
+namespace {
+
+bool is_same_host(const std::string& a, const std::string& b) {
+  in6_addr first{};
+  in6_addr second{};
+  if (::inet_pton(AF_INET6, a.c_str(), &first) == 1 && ::inet_pton(AF_INET6, b.c_str(), &second) == 1)
+    return std::memcmp(&first, &second, sizeof first) == 0;
+  return ::strcasecmp(a.c_str(), b.c_str()) == 0;
+}
+
+}  // namespace
 
 HostKind kind_of_host(const std::string& host) {
   // The last label needs a letter, so that a mistyped address does not pass for a name.
@@ -40,10 +54,7 @@ Result<void> ClusterPlan::check() const {
       if (kind_of_host(host) == HostKind::invalid && !(list == &names && is_wildcard_name(host)))
         return fail(Errc::invalid_argument,
                     "'" + printable(host) + "' is not the name or IP address of a host");
-      const auto is_same = [&](const std::string& other) {
-        return ::strcasecmp(other.c_str(), host.c_str()) == 0;
-      };
-      if (std::ranges::count_if(*list, is_same) > 1)
+      if (std::ranges::count_if(*list, std::bind_front(is_same_host, host)) > 1)
         return fail(Errc::invalid_argument, host + " would appear twice");
     }
   }

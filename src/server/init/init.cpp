@@ -8,6 +8,7 @@
 #include "config/installed.hpp"
 #include "os/system_entropy.hpp"
 #include "server/init/authority.hpp"
+#include "server/init/device_certificates.hpp"
 #include "server/init/init_directory.hpp"
 #include "server/init/next_steps.hpp"
 #include "server/init/node_templates.hpp"
@@ -61,6 +62,8 @@ class ClusterFiles {
       const auto adapt = [&](const std::string& text) { return adapt_node_conf(text, plan_, model, host); };
       add_node(host, directory_.read(model + "/meshmq.conf").map(adapt),
                directory_.read(model + "/acl.conf"));
+      if (directory_.has(device_ca_file))
+        files_[fmt::format("{}/certs/{}", host, device_ca_file)] = directory_.read(device_ca_file);
     }
     return directory_.create(files_).map(
         [&] { return steps_after_addition(plan_, options_.out, options_.added); });
@@ -83,8 +86,9 @@ class ClusterFiles {
     files_[host + "/acl.conf"] = acl;
     files_[host + "/ssl_dist.conf"] = render_link_options(plan_, host);
     files_[host + "/certs/ca.pem"] = authority_.certificate;
-    const Text& node_key = files_[host + "/certs/node.key"] = generate_private_key();
-    const Text& server_key = files_[host + "/certs/server.key"] = generate_private_key();
+    const Text& node_key = files_[host + "/certs/node.key"] = generate_private_key(authority_.algorithm());
+    const Text& server_key = files_[host + "/certs/server.key"] =
+        generate_private_key(authority_.algorithm());
     certify(host, node_key, server_key);
   }
 
@@ -107,7 +111,9 @@ class ClusterFiles {
 Result<std::string> init_new_cluster(const InitOptions& options) {
   const ClusterPlan plan = plan_new_cluster(options);
   if (const auto valid = plan.check(); !valid) return tl::unexpected(valid.error());
-  const auto authority = CertificateAuthority::create("MeshMQ CA " + random_hex_secret().substr(0, 8));
+  const auto authority =
+      CertificateAuthority::create("MeshMQ CA " + random_hex_secret().substr(0, 8),
+                                   options.rsa ? KeyAlgorithm::rsa2048 : KeyAlgorithm::p256);
   if (!authority) return tl::unexpected(authority.error());
   return ClusterFiles(options, plan, *authority).create();
 }
@@ -142,16 +148,23 @@ Result<std::string> init_existing_cluster(const InitOptions& options) {
           host + "/certs/ca.pem does not contain ca.pem, so that node would refuse the new certificates");
   }
   const CertificateAuthority authority{*certificate, *key};
+  if (!options.devices.empty()) {
+    return issue_device_certificates(directory, options.devices, authority.algorithm()).map([&](int days) {
+      return steps_after_devices(*plan, options.out, days);
+    });
+  }
   ClusterFiles files(options, *plan, authority);
   const auto steps = options.renew ? files.renew() : files.extend();
-  return steps.map([&](const std::string& text) { return text + expiry_warning(authority); });
+  return steps.map(
+      [&](const std::string& text) { return text + expiry_warning(authority) + directory.warnings(); });
 }
 
 }  // namespace
 
 Result<std::string> run_init(const InitOptions& options) {
   if (options.out.empty()) return fail(Errc::invalid_argument, "--out must name a directory");
-  return options.renew || !options.added.empty() ? init_existing_cluster(options) : init_new_cluster(options);
+  const bool exists = options.renew || !options.added.empty() || !options.devices.empty();
+  return exists ? init_existing_cluster(options) : init_new_cluster(options);
 }
 
 }  // namespace meshmq::server

@@ -88,6 +88,23 @@ std::vector<std::string> InitDirectory::hosts() const {
   return found;
 }
 
+bool InitDirectory::has(const std::string& name) const {
+  return !is_missing(path_ / name);
+}
+
+std::string InitDirectory::warnings() const {
+  std::string text;
+  for (const std::string& folder : hosts()) {
+    const std::string host = configured_host(read(folder + "/meshmq.conf").value_or(""));
+    if (host.empty() || host == folder) continue;
+    text += fmt::format(
+        "\nWarning: the folder {0} was taken for a host, but its node.name has {1}. Rename it to {1} or move "
+        "it away, and run --renew.",
+        folder, host);
+  }
+  return text;
+}
+
 Result<void> InitDirectory::create(const Files& files) const {
   std::error_code ignored;
   for (const auto& [name, content] : files) {

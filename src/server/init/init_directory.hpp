@@ -19,8 +19,11 @@ class InitDirectory {
   explicit InitDirectory(std::filesystem::path path) : path_(std::move(path)) {}
 
   Result<std::string> read(const std::string& name) const;
+  bool has(const std::string& name) const;
   /// The folders that have a meshmq.conf, sorted. An unreadable one counts, so that no node is skipped.
   std::vector<std::string> hosts() const;
+  /// A line for each of those whose node.name has another host.
+  std::string warnings() const;
   /// Writes all files or none. Fails if one exists.
   Result<void> create(const Files& files) const;
   /// Keeps each former file as NAME.1, NAME.2 and so on. The new one inherits its owner and permissions.

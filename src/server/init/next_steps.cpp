@@ -93,4 +93,29 @@ std::string steps_after_renewal(const ClusterPlan& plan, const std::string& out,
   return text + "The nodes load them within ten seconds, without a restart. Clients need no change.";
 }
 
+std::string steps_after_devices(const ClusterPlan& plan, const std::string& out, int days) {
+  return fmt::format(R"(Wrote the certificates and keys to {0}. They are valid for {1} days.
+Give each device its two files, and {2} as its CA file.
+
+If port 8884 is not open yet, copy {3} to {4} on each node.
+Then add these lines to each meshmq.conf, and run `meshmq_ctl conf reload` there:
+
+    listener.ssl.devices = {5}8884
+    listener.ssl.devices.certfile = {4}/server.pem
+    listener.ssl.devices.keyfile = {4}/server.key
+    listener.ssl.devices.cacertfile = {4}/device-ca.pem
+    listener.ssl.devices.verify = verify_peer
+    listener.ssl.devices.fail_if_no_peer_cert = true
+    listener.ssl.devices.peer_cert_as_username = cn
+    listener.ssl.devices.zone = certified
+    zone.certified.inherits = external
+    zone.certified.bypass_auth_plugins = true
+    zone.certified.allow_anonymous = true)",
+                     shell_path(out, "devices"), days, shell_path(out, "ca.pem"),
+                     shell_path(out, "device-ca.pem"), plan.config_dir("HOST") + "/certs",
+                     plan.has(HostKind::ipv6) ? "[::]:"
+                     : plan.in_place          ? "HOST:"
+                                              : "");
+}
+
 }  // namespace meshmq::server

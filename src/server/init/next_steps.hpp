@@ -12,6 +12,7 @@ namespace meshmq::server {
 std::string steps_after_creation(const ClusterPlan& plan, const std::string& out);
 std::string steps_after_addition(const ClusterPlan& plan, const std::string& out,
                                  const std::vector<std::string>& added);
+std::string steps_after_devices(const ClusterPlan& plan, const std::string& out, int days);
 std::string steps_after_renewal(const ClusterPlan& plan, const std::string& out, int days);
 
 }  // namespace meshmq::server

@@ -60,9 +60,14 @@ void add_init_options(CLI::App& to, InitOptions& init) {
           ->delimiter(',');
   CLI::Option* add = task->add_option("--add", init.added, "Add folders for these hosts")->delimiter(',');
   task->add_flag("--renew", init.renew, "Renew the certificates of all nodes");
+  CLI::Option* devices =
+      task->add_option("--devices", init.devices, "Issue client certificates for these user names")
+          ->delimiter(',');
+  to.add_flag("--rsa", init.rsa, "Use RSA keys, for devices that do not support ECDSA")->needs(hosts);
   to.add_option("--names", init.names, "Other names that clients connect to, such as a load balancer's")
       ->delimiter(',')
-      ->excludes(add);
+      ->excludes(add)
+      ->excludes(devices);
   to.add_flag("--in-place", init.in_place, "Run each node from its folder, without installing the files")
       ->needs(hosts);
 }

@@ -34,9 +34,11 @@ std::span<const Verb> all_verbs();
 
 struct InitOptions {
   std::string out;
-  std::vector<std::string> hosts;  ///< of a new cluster
-  std::vector<std::string> added;  ///< hosts that join an existing one
-  std::vector<std::string> names;  ///< under which clients also reach the nodes
+  std::vector<std::string> hosts;    ///< of a new cluster
+  std::vector<std::string> added;    ///< hosts that join an existing one
+  std::vector<std::string> names;    ///< under which clients also reach the nodes
+  std::vector<std::string> devices;  ///< that get a client certificate
+  bool rsa = false;
   bool renew = false;
   bool in_place = false;
 };

@@ -95,10 +95,9 @@ class ProductionCluster(SceneTest):
         self.follow(*steps_of("docs/get-started/clients.md"), *steps_of("docs/deploy/listeners.md"))
 
     def device_certificates(self):
-        create, *rest = steps_of("docs/secure/mutual-tls.md")
-        self.follow(create, *rest)
-        # The list revokes only pump-7.
-        self.first.run(re.search(r"openssl req -x509 \$KEY -days 365 .*pump-7.pem", create.commands, re.S)[0])
+        self.follow(*steps_of("docs/secure/mutual-tls.md"))
+        # The list revokes only the first certificate of pump-7.
+        self.first.run("rm cluster/devices/pump-7.*; meshmq init --devices pump-7 --out cluster")
         self.first.run("mosquitto_sub $NODE $DEVICE -i pump-7 -c -t 'devices/pump-7/#' -E")
         self.expect("meshmq_ctl clients show pump-7", "...session_expiry_interval=604800...", "10.0.0.2")
         self.expect("mosquitto_pub $NODE $DEVICE -d -V 5 -q 1 -n -t devices/other/state", "...RC:135...")
