@@ -638,6 +638,8 @@ export const zhSettings: Record<string, string> = {
     "使用 mosquitto 动态安全的客户端、组和角色，并在 $CONTROL 上接受其命令",
   "mosquitto's dynamic-security.json, which is loaded once into a cluster without such data; it is never written":
     "mosquitto 的 dynamic-security.json，仅在集群尚无此类数据时加载一次；不会被写入",
+  "Keep a subscribePattern that begins with a wildcard from allowing filters that begin with $, as mosquitto 2.1 does":
+    "像 mosquitto 2.1 那样，以通配符开头的 subscribePattern 不允许以 $ 开头的过滤器",
   "Replace %c and %u in the ACLs of dynamic security that allow, as mosquitto 2.1 does; ACLs that deny always replace them":
     "像 mosquitto 2.1 那样替换动态安全中允许类 ACL 的 %c 和 %u；拒绝类 ACL 始终替换",
   "PBKDF2 iterations for the passwords that commands of dynamic security set":

@@ -20,8 +20,10 @@ namespace {
 
 Result<std::unique_ptr<node::AuthBackend>> make_dynsec_backend(const BackendContext& context) {
   using enum node::dynsec::Placeholders;
+  using enum node::dynsec::Wildcards;
   if (context.dynsec == nullptr) return std::unique_ptr<node::AuthBackend>();
-  return context.dynsec->make_backend(context.settings.flag("placeholders") ? replaced : literal);
+  return context.dynsec->make_backend(context.settings.flag("placeholders") ? replaced : literal,
+                                      context.settings.flag("strict_wildcards") ? strict : lenient);
 }
 
 }  // namespace

@@ -82,6 +82,7 @@ const Command::Verb* Command::find_verb(std::string_view name) {
       {"disableClient", Kind::client, &Command::set_disabled<true>},
       {"setClientId", Kind::client, &Command::set_client_id},
       {"setClientPassword", Kind::client, &Command::set_password},
+      {"getDetails", Kind::setting, &Command::get_details},
       {"getDefaultACLAccess", Kind::setting, &Command::get_defaults},
       {"setDefaultACLAccess", Kind::setting, &Command::set_defaults},
       {"getAnonymousGroup", Kind::group, &Command::get_anonymous_group},
@@ -361,6 +362,15 @@ Result<void> Command::set_defaults() {
     }
   }
   return store();
+}
+
+/// Nodes share no counter, so changeIndex is a checksum, cut to what a JSON number holds exactly.
+Result<void> Command::get_details() {
+  data_ = {{"clientCount", directory_.size(Kind::client)},
+           {"groupCount", directory_.size(Kind::group)},
+           {"roleCount", directory_.size(Kind::role)},
+           {"changeIndex", table_.rows().sum() >> 11}};
+  return {};
 }
 
 Result<void> Command::get_anonymous_group() {

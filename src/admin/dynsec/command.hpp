@@ -61,6 +61,7 @@ class Command {
   Result<void> change_link();
   template <bool adds>
   Result<void> change_acl();
+  Result<void> get_details();
   Result<void> get_defaults();
   Result<void> set_defaults();
   Result<void> get_anonymous_group();

@@ -337,6 +337,10 @@ constexpr Key access_table[] = {
                                  "without such data; it is never "
                                  "written",
                                  access<&Access::dynsec_file>}),
+    {"auth.dynsec.strict_wildcards", Type::boolean, at_once, "false",
+     "Keep a subscribePattern that begins with a wildcard from allowing filters that begin with $, as "
+     "mosquitto 2.1 does",
+     dynsec_setting},
     {"auth.dynsec.placeholders", Type::boolean, at_once, "false",
      "Replace %c and %u in the ACLs of dynamic security that allow, as mosquitto 2.1 does; ACLs that deny "
      "always replace them",

@@ -189,17 +189,13 @@ class MosquittoReader {
 
   /// As if each listener had said all of it.
   void separate() {
+    set_access_per_listener(result_);
     for (MosquittoListener& listener : result_.listeners) {
-      for (const Option& option : mosquitto_options) {
-        const MosquittoLine* line = result_.options.find(option.word);
-        if (option.of == Of::access && line != nullptr) listener.options.set(*line);
-      }
       if (!has_own_anonymous_setting(listener)) continue;
       MosquittoLine guests = *listener.options.find("listener_allow_anonymous");
       guests.word = "allow_anonymous";
       listener.options.set(guests);
     }
-    result_.per_listener = true;
   }
 
   static constexpr std::size_t none = static_cast<std::size_t>(-1);
@@ -364,6 +360,16 @@ class MosquittoReader {
 
 MosquittoConf read_mosquitto(const std::string& path, const ReadText& read) {
   return MosquittoReader(read).run(path);
+}
+
+void set_access_per_listener(MosquittoConf& conf) {
+  for (MosquittoListener& listener : conf.listeners) {
+    for (const Option& option : mosquitto_options) {
+      const MosquittoLine* line = conf.options.find(option.word);
+      if (option.of == Of::access && line != nullptr) listener.options.set(*line);
+    }
+  }
+  conf.per_listener = true;
 }
 
 }  // namespace meshmq::config

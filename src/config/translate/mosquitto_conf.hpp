@@ -70,6 +70,8 @@ struct MosquittoConf {
   std::vector<std::string> errors;  ///< what mosquitto would not start with, and what cannot be read
 };
 
+/// Copies the global options of access to each listener.
+void set_access_per_listener(MosquittoConf& conf);
 MosquittoConf read_mosquitto(const std::string& path, const ReadText& read);
 
 }  // namespace meshmq::config

@@ -19,7 +19,7 @@ struct PluginSettings {
 };
 
 /// The plugin is recognized by the name of its file.
-PluginSettings translate_plugin(const MosquittoConf& conf, const MosquittoLine& plugin);
+PluginSettings translate_plugin(const MosquittoConf& conf, const MosquittoLine& plugin, const ReadText& read);
 PluginSettings translate_go_auth(const MosquittoOptions& options);
 
 }  // namespace meshmq::config

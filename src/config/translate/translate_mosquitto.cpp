@@ -14,6 +14,7 @@
 #include "config/schema/schema.hpp"
 #include "config/source/source.hpp"
 #include "config/translate/mosquitto_bridge.hpp"
+#include "config/translate/mosquitto_bundled.hpp"
 #include "config/translate/mosquitto_conf.hpp"
 #include "config/translate/mosquitto_listener.hpp"
 #include "config/translate/mosquitto_plugin.hpp"
@@ -63,10 +64,11 @@ constexpr MosquittoLog mosquitto_logs[] = {
     {"warning", "warning"},   {"error", "error"},      {"none", "error"},
 };
 
-/// `14d`: hours, days, weeks, months of 30 days, years.
+/// `14d`: seconds, hours, days, weeks, months of 30 days, years.
 std::optional<std::string> duration_of(std::string_view text) {
   const auto count = text.empty() ? std::nullopt : mosquitto_number(text.substr(0, text.size() - 1));
   if (!count || *count == 0) return std::nullopt;
+  if (text.back() == 's') return fmt::format("{}s", *count);
   constexpr std::pair<char, std::uint64_t> units[] = {
       {'h', 1}, {'d', 24}, {'w', 168}, {'m', 720}, {'y', 8760}};
   for (const auto& [unit, hours] : units) {
@@ -81,8 +83,8 @@ std::string with_port(const std::string& host, const std::string& port) {
 
 class MosquittoTranslator {
  public:
-  MosquittoTranslator(MosquittoConf conf, const Machine& machine)
-      : conf_(std::move(conf)), machine_(machine) {}
+  MosquittoTranslator(MosquittoConf conf, const ReadText& read, const Machine& machine)
+      : conf_(std::move(conf)), read_(read), machine_(machine) {}
 
   Translation run(const std::string& path) {
     result_.text = fmt::format("## Translated from {} (mosquitto).\n{}\n", path, no_dashboard);
@@ -93,6 +95,7 @@ class MosquittoTranslator {
       result_.text +=
           "## All listeners deny access (access.0) because some lines could not be translated; see the "
           "messages on stderr.\n\n";
+    resolve_bundled(conf_, result_.notes);
     if (conf_.listeners.empty()) stay_local(path);
     rules_ = first_file("acl_file");
     users_ = first_file("password_file");
@@ -291,7 +294,7 @@ class MosquittoTranslator {
   void write_plugin() {
     for (const MosquittoListener& listener : conf_.listeners) {
       for (const MosquittoLine& line : plugins_of(listener)) {
-        PluginSettings found = translate_plugin(conf_, line);
+        PluginSettings found = translate_plugin(conf_, line, read_);
         if (!found.obstacle.empty()) continue;
         plugin_ = std::move(found);
         for (const auto& [key, value] : plugin_.settings) result_.text += format_line(key, value);
@@ -306,7 +309,7 @@ class MosquittoTranslator {
 
   /// Why the plugin cannot be enforced on this listener; empty if it can.
   std::string plugin_obstacle(const MosquittoListener& listener, const MosquittoLine& line) const {
-    const PluginSettings own = translate_plugin(conf_, line);
+    const PluginSettings own = translate_plugin(conf_, line, read_);
     const bool has_rules = access_of(listener).find("acl_file") != nullptr;
     if (!own.obstacle.empty()) return own.obstacle;
     if (own.settings != plugin_.settings || own.allows_all_topics != plugin_.allows_all_topics)
@@ -432,6 +435,9 @@ class MosquittoTranslator {
             *line,
             "MeshMQ rejects a shared subscription that is broader than the ACL allows; mosquitto accepts it");
     }
+    if (const auto* line = conf_.options.find("persistent_client_expiration");
+        line != nullptr && !duration_of(line->value))
+      note(*line, "this is not a duration, so sessions do not expire");
     for (const MosquittoLine& line : conf_.unknown)
       danger(line, "is not a known mosquitto option; all listeners deny access until the line is removed");
   }
@@ -454,6 +460,7 @@ class MosquittoTranslator {
   }
 
   MosquittoConf conf_;
+  const ReadText& read_;
   Machine machine_;
   bool is_misread_ = false;
   PluginSettings plugin_;
@@ -467,7 +474,7 @@ class MosquittoTranslator {
 }  // namespace
 
 Translation translate_mosquitto(const std::string& path, const ReadText& read, const Machine& machine) {
-  return MosquittoTranslator(read_mosquitto(path, read), machine).run(path);
+  return MosquittoTranslator(read_mosquitto(path, read), read, machine).run(path);
 }
 
 }  // namespace meshmq::config

@@ -47,7 +47,7 @@ void deny_if_disabled(const Entity& entity, broker::AclRules& rules) {
     rules.push_back({.action = action, .everywhere = true, .part = "a disabled entry"});
 }
 
-broker::AclRules role_rules(const Entity& role, Placeholders placeholders) {
+broker::AclRules role_rules(const Entity& role, Placeholders placeholders, Wildcards wildcards) {
   broker::AclRules rules;
   deny_if_disabled(role, rules);
   if (!role.allows_wildcards)
@@ -60,6 +60,8 @@ broker::AclRules role_rules(const Entity& role, Placeholders placeholders) {
         (!acl.allow || placeholders == Placeholders::replaced) && has_placeholder_level(acl);
     broker::AclRule rule{
         .allow = acl.allow, .action = action_of_type(acl.type), .topics = {topic_of(acl.type, acl.topic)}};
+    if (wildcards == Wildcards::strict && allows_by_leading_wildcard(acl))
+      rule.topics.front().match = Match::message;
     if (replaces) rule.topics.front().placeholders = broker::AclTopic::Placeholders::whole_levels;
     if (replaces && !acl.allow) rule.topics.push_back(topic_of(acl.type, acl.topic));
     rules.push_back(std::move(rule));
@@ -93,6 +95,10 @@ std::vector<std::pair<const Entity*, std::string>> role_holders(const Directory&
 
 }  // namespace
 
+bool allows_by_leading_wildcard(const Acl& acl) {
+  return acl.allow && acl.type == AclType::subscribe_pattern && acl.topic.find_first_of("+#") == 0;
+}
+
 bool allows_by_placeholder(const Acl& acl) {
   return acl.allow && acl.type < AclType::unsubscribe_literal && has_placeholder_level(acl);
 }
@@ -102,8 +108,9 @@ void CompiledRoles::forget(Kind kind, std::string_view name) {
   if (kind == Kind::setting) defaults_ = nullptr;
 }
 
-std::optional<broker::AclRules> CompiledRoles::rules_of(std::string_view username,
-                                                        Placeholders placeholders) {
+std::optional<broker::AclRules> CompiledRoles::rules_of(std::string_view username, Placeholders placeholders,
+                                                        Wildcards wildcards) {
+  if (std::exchange(wildcards_, wildcards) != wildcards) roles_.clear();
   if (std::exchange(placeholders_, placeholders) != placeholders) roles_.clear();
   const bool is_anonymous = username.empty();
   const Entity* client = is_anonymous ? directory_.find(Kind::setting, anonymous_setting)
@@ -121,7 +128,7 @@ std::optional<broker::AclRules> CompiledRoles::rules_of(std::string_view usernam
       count += role->acls.size();
       if (count > client_rules_max) return std::nullopt;
       broker::AclRulesPtr& compiled = roles_[link.name];
-      if (!compiled) compiled = broker::compile_acl(role_rules(*role, placeholders));
+      if (!compiled) compiled = broker::compile_acl(role_rules(*role, placeholders, wildcards));
       rules.push_back({.part = "role '" + link.name + "'" + through, .included = compiled});
     }
   }

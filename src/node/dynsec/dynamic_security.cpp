@@ -13,8 +13,8 @@ namespace meshmq::node {
 
 class DynamicSecurity::Backend final : public AuthBackend {
  public:
-  Backend(DynamicSecurity& owner, dynsec::Placeholders placeholders)
-      : owner_(owner), placeholders_(placeholders) {}
+  Backend(DynamicSecurity& owner, dynsec::Placeholders placeholders, dynsec::Wildcards wildcards)
+      : owner_(owner), placeholders_(placeholders), wildcards_(wildcards) {}
 
   AuthTraits traits() const override {
     return {.name = std::string(broker::dynsec_member),
@@ -36,7 +36,8 @@ class DynamicSecurity::Backend final : public AuthBackend {
     if (client == nullptr)
       owner_.unknown_users_.set(hash_bytes(question.username) % owner_.unknown_users_.size());
     warn_of_placeholders();
-    auto rules = owner_.roles_.rules_of(question.username, placeholders_);
+    warn_of_wildcards();
+    auto rules = owner_.roles_.rules_of(question.username, placeholders_, wildcards_);
     if (rules) return AuthAnswer::with_rules(*std::move(rules));
     ++owner_.counters_.over_limit;
     return denied(fmt::format("its roles have more than {} ACL rules", dynsec::client_rules_max));
@@ -50,6 +51,17 @@ class DynamicSecurity::Backend final : public AuthBackend {
     owner_.log_.warning(
         "role '{}' of dynamic security allows a topic with %c or %u, which is taken literally as in "
         "mosquitto 2.0: set auth.dynsec.placeholders = true for the behavior of 2.1",
+        shortened(*roles.begin(), 100));
+  }
+
+  void warn_of_wildcards() {
+    const auto& roles = owner_.roles_with_leading_wildcards_;
+    if (wildcards_ == dynsec::Wildcards::strict || roles.empty() ||
+        std::exchange(has_warned_of_wildcards_, true))
+      return;
+    owner_.log_.warning(
+        "role '{}' of dynamic security has a leading wildcard that also allows subscriptions to $SYS, as in "
+        "mosquitto 2.0: set auth.dynsec.strict_wildcards = true for the behavior of 2.1",
         shortened(*roles.begin(), 100));
   }
 
@@ -73,7 +85,9 @@ class DynamicSecurity::Backend final : public AuthBackend {
 
   DynamicSecurity& owner_;
   const dynsec::Placeholders placeholders_;
+  const dynsec::Wildcards wildcards_;
   bool has_warned_ = false;
+  bool has_warned_of_wildcards_ = false;
 };
 
 DynamicSecurity::DynamicSecurity(AccessAdmin& access, SharedTables& shared, SharedWriter& writer,
@@ -88,8 +102,9 @@ DynamicSecurity::DynamicSecurity(AccessAdmin& access, SharedTables& shared, Shar
   directory_.on_change = std::bind_front(&DynamicSecurity::note_change, this);
 }
 
-std::unique_ptr<AuthBackend> DynamicSecurity::make_backend(dynsec::Placeholders placeholders) {
-  return std::make_unique<Backend>(*this, placeholders);
+std::unique_ptr<AuthBackend> DynamicSecurity::make_backend(dynsec::Placeholders placeholders,
+                                                           dynsec::Wildcards wildcards) {
+  return std::make_unique<Backend>(*this, placeholders, wildcards);
 }
 
 void DynamicSecurity::respond(const CommandRequest& request, std::string_view response, Now now) {
@@ -106,6 +121,9 @@ void DynamicSecurity::note_change(dynsec::Kind kind, std::string_view name, bool
     roles_with_placeholders_.erase(std::string(name));
     if (role != nullptr && std::ranges::any_of(role->acls, dynsec::allows_by_placeholder))
       roles_with_placeholders_.emplace(name);
+    roles_with_leading_wildcards_.erase(std::string(name));
+    if (role != nullptr && std::ranges::any_of(role->acls, dynsec::allows_by_leading_wildcard))
+      roles_with_leading_wildcards_.emplace(name);
   }
   if (!has_answered_ || !enabled()) return;
   if (is_new && kind == dynsec::Kind::client &&

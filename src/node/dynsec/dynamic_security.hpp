@@ -35,7 +35,8 @@ class DynamicSecurity final : public ControlPart {
   void respond(const CommandRequest& request, std::string_view response, Now now);
 
   bool enabled() const { return access_.config().access.dynsec; }
-  std::unique_ptr<AuthBackend> make_backend(dynsec::Placeholders placeholders);
+  std::unique_ptr<AuthBackend> make_backend(dynsec::Placeholders placeholders,
+                                            dynsec::Wildcards wildcards = dynsec::Wildcards::lenient);
   dynsec::Table& table() { return table_; }
   const dynsec::Directory& directory() const { return directory_; }
   Counters& counters() { return counters_; }
@@ -70,6 +71,7 @@ class DynamicSecurity final : public ControlPart {
   /// the connections.
   std::bitset<1 << 16> unknown_users_;
   std::set<std::string, std::less<>> roles_with_placeholders_;
+  std::set<std::string, std::less<>> roles_with_leading_wildcards_;
   std::uint64_t seed_ = 0;  ///< the complete seed that applied last
   bool has_answered_ = false;
   bool is_being_joined_ = false;

@@ -66,6 +66,8 @@ LOGINS = [
     Row("auth.dynsec.enable", "true", logs_in("ann"), DENIED, OK, {"auth.dynsec.bootstrap_file": "{dynsec}"}),
     Row("auth.dynsec.bootstrap_file", "{dynsec}", logs_in("ann"), DENIED, OK, {"auth.dynsec.enable": "true"}),
     Row("auth.dynsec.placeholders", "true", may_publish("ann"), False, True, dynsec.settings("{own_topics}")),
+    Row("auth.dynsec.strict_wildcards", "true", lambda node: login(node, "admin").try_subscribe("$SYS/#")[0], OK,
+        DENIED, dynsec.settings("{dynsec}")),
     Row("auth.files.password_file", FILES, logs_in("ann"), DENIED, OK),
     Row("auth.files.password_hash", "bcrypt", logs_in("ann"), OK, DENIED, FILES),
     Row("auth.files.enable", "false", logs_in("ann"), OK, DENIED, FILES),
