@@ -627,6 +627,8 @@ export const zhSettings: Record<string, string> = {
     "该请求发送的带占位符的 JSON 对象，取代其 `params`",
   "How the HTTP backend allows. status: by status 200; result: only by status 204, or 200 with the result `allow`; go_auth_*: with the requests and responses of mosquitto-go-auth, which replace `params`":
     "HTTP 后端表示允许的方式。status：状态码 200；result：仅限状态码 204，或状态码 200 且 result 为 `allow`；go_auth_*：使用 mosquitto-go-auth 的请求和响应，取代 `params`",
+  "Requests with the go_auth_* response formats: those of the http or jwt backend of mosquitto-go-auth, or of mosquitto-auth-plug":
+    "使用 go_auth_* 响应格式时的请求：同 mosquitto-go-auth 的 http 或 jwt 后端，或同 mosquitto-auth-plug",
   "How query results are read. positional: as in EMQ X 4; named: by column name, and the first matching ACL rule decides; go_auth: queries, results and hashes as in mosquitto-go-auth":
     "查询结果的读取方式。positional：同 EMQ X 4；named：按列名读取，且由第一条匹配的 ACL 规则决定；go_auth：查询、结果和哈希同 mosquitto-go-auth",
   "Password file of mosquitto-go-auth, with lines of name:hash":

@@ -29,7 +29,8 @@ std::string_view timeout_key(const BackendSettings& settings);
 /// The value of a key `password_hash`, if it is one.
 Result<std::string> read_password_scheme(const BackendSettings& settings, std::string_view last);
 /// Reads the password hash setting, which must name a hasher of mosquitto-go-auth.
-Result<std::string> read_go_auth_hasher(const BackendSettings& settings);
+Result<std::string> read_go_auth_hasher(const BackendSettings& settings,
+                                        std::string_view last = "password_hash");
 inline bool reads_go_auth_rows(const BackendSettings& settings) {
   return settings.text("result_format") == "go_auth";
 }

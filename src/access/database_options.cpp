@@ -80,11 +80,10 @@ std::string_view timeout_key(const BackendSettings& settings) {
   return settings.has("timeout") ? "timeout" : "query_timeout";
 }
 
-Result<std::string> read_go_auth_hasher(const BackendSettings& settings) {
-  std::string name = settings.has("password_hash") ? settings.text("password_hash") : "pbkdf2";
+Result<std::string> read_go_auth_hasher(const BackendSettings& settings, std::string_view last) {
+  std::string name = settings.has(last) ? settings.text(last) : "pbkdf2";
   if (name == "pbkdf2" || name == "pbkdf2,utf-8" || name == "bcrypt" || name == "argon2id") return name;
-  return settings.wrong("password_hash",
-                        "expected a hasher of go-auth: pbkdf2, `pbkdf2,utf-8`, bcrypt or argon2id");
+  return settings.wrong(last, "expected a hasher of go-auth: pbkdf2, `pbkdf2,utf-8`, bcrypt or argon2id");
 }
 
 Result<std::string> read_password_scheme(const BackendSettings& settings, std::string_view last) {

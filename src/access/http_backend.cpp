@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 #include "access/backends.hpp"
 #include "access/go_auth/http.hpp"
-#include "access/go_auth/rules.hpp"
 #include "access/http_answer.hpp"
 #include "access/http_exchange.hpp"
 #include "http/client.hpp"
@@ -69,7 +68,8 @@ class HttpBackend final : public node::AuthBackend {
   }
 
   std::optional<node::AuthAnswer> ask(node::AuthQuestionId id, const node::AuthQuestion& question) override {
-    if (auto answer = of_go_auth_ ? go_auth::answer_unasked(question) : std::nullopt) return answer;
+    if (auto answer = of_go_auth_ ? go_auth::answer_unsent(question, request_format_) : std::nullopt)
+      return answer;
     auto filled = questions_.at(question.about).fill(question);
     if (!filled) return node::AuthAnswer::provoked_error(filled.error().message);
     if (of_go_auth_) {
@@ -128,6 +128,8 @@ class HttpBackend final : public node::AuthBackend {
   const ResponseFormat format_ =
       context_.settings.text("response_format") == "result" ? ResponseFormat::result : ResponseFormat::status;
   const bool of_go_auth_ = has_go_auth_format(context_.settings);
+  const go_auth::RequestFormat request_format_ =
+      go_auth::request_format(context_.settings.text("request_format"));
   http::Client client_;
   std::map<node::AuthQuestionId, http::Cancel> open_;
 };

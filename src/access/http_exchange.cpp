@@ -90,6 +90,9 @@ Result<HttpQuestion> HttpQuestion::read(const BackendSettings& settings, const s
   const std::string method = settings.text(name + ".method");
   question.method_ = method == "get" ? "GET" : method == "put" ? "PUT" : "POST";
   question.of_go_auth_ = settings.text("response_format").starts_with(go_auth::format_prefix);
+  question.request_format_ = go_auth::request_format(settings.text("request_format"));
+  if (!question.of_go_auth_ && question.request_format_ != go_auth::RequestFormat::http)
+    return settings.wrong("request_format", "needs one of the go_auth_* values of response_format");
   question.posts_ = method != "get" || question.of_go_auth_;
   if (question.of_go_auth_ && settings.has(name + ".body"))
     return settings.wrong(name + ".body", "the formats of go-auth have fixed bodies");
@@ -191,7 +194,7 @@ Result<http::Url> HttpQuestion::fill_url(const AuthQuestion& question) const {
 }
 
 std::string HttpQuestion::fill_params(const AuthQuestion& question) const {
-  if (of_go_auth_) return go_auth::request_body(question, as_json_);
+  if (of_go_auth_) return go_auth::request_body(question, request_format_, as_json_);
   if (body_ && as_json_) return filled_object(*body_, question).text();
   std::vector<std::pair<std::string, Json>> members;
   std::string form;
@@ -219,6 +222,12 @@ Result<HttpQuestion::Filled> HttpQuestion::fill(const AuthQuestion& question) co
           Errc::invalid_argument,
           fmt::format("a value for the header {} has control characters or surrounding spaces", name));
     made.request.headers.emplace_back(name, *std::move(value));
+  }
+  if (const std::string value = go_auth::authorization(question, request_format_); !value.empty()) {
+    if (!header_text(value))
+      return fail(Errc::invalid_argument, "the token has control characters or trailing spaces");
+    if (made.request.header("authorization").empty())
+      made.request.headers.emplace_back("authorization", value);
   }
   std::string params = fill_params(question);
   if (posts_) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "access/go_auth/http.hpp"
 #include "access/web_address.hpp"
 #include "http/message.hpp"
 #include "node/access/auth_backend.hpp"
@@ -40,6 +41,7 @@ class HttpQuestion {
   std::string target_;  ///< path and query, if they have placeholders
   std::string method_;
   bool of_go_auth_ = false;
+  go_auth::RequestFormat request_format_{};
   bool posts_ = true;  ///< the parameters go in the body
   bool as_json_ = false;
   http::Headers headers_;

@@ -7,6 +7,8 @@
 #include "access/database_backend.hpp"
 #include "access/database_rows.hpp"
 #include "access/exact_names.hpp"
+#include "access/go_auth/mongo.hpp"
+#include "access/go_auth/sql.hpp"
 #include "access/named_rows.hpp"
 #include "base/text.hpp"
 #include "node/access/auth_placeholders.hpp"
@@ -121,6 +123,35 @@ Result<MongoQuestion> named_user_question(const BackendSettings& settings, const
                        std::bind_front(named_user_answer, scheme), 2};
 }
 
+/// The selectors only switch their checks on, because go-auth always finds a user by its name.
+Result<Lookups> go_auth_mongo_lookups(const BackendSettings& settings) {
+  using About = node::AuthQuestion::About;
+  for (const char* key : {"auth_query.selector", "super_query.selector", "acl_query.selector"}) {
+    if ((settings.has(key) && settings.text(key) != "username=%u") || !settings.below(key).empty())
+      return settings.wrong(key, "must be username=%u with result_format = go_auth");
+  }
+  const auto hasher = read_go_auth_hasher(settings, "auth_query.password_hash");
+  if (!hasher) return db::error_of(hasher);
+  Lookups lookups;
+  const MongoQuestion login{About::connect,
+                            "auth_query",
+                            {settings.text("auth_query.password_field")},
+                            std::bind_front(go_auth::user_answer, *hasher)};
+  if (const auto added = add_mongo_lookup(settings, login, lookups); !added) return db::error_of(added);
+  const go_auth::MongoRules rules{
+      settings.text("auth_query.collection"),
+      settings.has("acl_query.selector") ? settings.text("acl_query.collection") : "",
+      settings.has("super_query.selector") ? settings.text("super_query.super_field") : ""};
+  if (!rules.super_field.empty() && settings.text("super_query.collection") != rules.users)
+    return settings.wrong("super_query.collection",
+                          "must be that of auth_query with result_format = go_auth");
+  if (!rules.common.empty() || !rules.super_field.empty())
+    lookups[About::rules] = {{rules.users + ".find(username=%u)", "uc"}, "", rules};
+  if (lookups.empty())
+    return settings.wrong("auth_query.selector", "required unless acl_query.selector is set");
+  return lookups;
+}
+
 Result<Lookups> mongo_lookups(const BackendSettings& settings) {
   using About = node::AuthQuestion::About;
   std::vector<MongoQuestion> questions{
@@ -171,7 +202,7 @@ Result<std::unique_ptr<node::AuthBackend>> make_mongo_backend(const BackendConte
                     .connect_timeout = settings.duration("topology.connect_timeout_ms"),
                     .heartbeat = settings.duration("topology.heartbeat_frequency_ms"),
                     .local_threshold = settings.duration("topology.local_threshold_ms")};
-  auto lookups = mongo_lookups(settings);
+  auto lookups = reads_go_auth_rows(settings) ? go_auth_mongo_lookups(settings) : mongo_lookups(settings);
   if (!lookups) return db::error_of(lookups);
   return make_database_backend(context, std::move(*options), std::move(*lookups));
 }

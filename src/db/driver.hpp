@@ -37,6 +37,8 @@ struct Query {
   std::vector<std::string> fields{};
   /// MongoDB: from this field on, numbers and booleans are returned too, as text.
   std::size_t scalars_from = SIZE_MAX;
+  /// MongoDB: if set, the rows are the documents in this array of the first document that is found.
+  std::string array{};
 };
 
 /// No value is NULL; arrays and attributes have several.

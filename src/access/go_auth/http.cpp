@@ -9,6 +9,7 @@
 
 #include "access/go_auth/rules.hpp"
 #include "base/json.hpp"
+#include "sasl/base64.hpp"
 #include "url/url.hpp"
 
 namespace meshmq::access::go_auth {
@@ -25,6 +26,31 @@ bool has_true_ok(const boost::json::object& body) {
   return ok;
 }
 
+using RequestFields = std::vector<std::pair<std::string, std::string>>;
+
+std::string login_password(const node::AuthQuestion& question) {
+  return question.about == About::connect ? question.password.value_or("") : "";
+}
+
+RequestFields request_fields(const node::AuthQuestion& question, RequestFormat format) {
+  const bool of_topic = question.about == About::topic;
+  const std::string acc = std::to_string(of_topic ? access_number(question.action) : -1);
+  if (format == RequestFormat::auth_plug) {
+    return {{"username", question.username},
+            {"password", login_password(question)},
+            {"topic", of_topic ? question.topic : ""},
+            {"acc", acc},
+            {"clientid", of_topic ? question.client_id : ""}};
+  }
+  RequestFields values;
+  if (of_topic) values = {{"acc", acc}, {"clientid", question.client_id}, {"topic", question.topic}};
+  if (format == RequestFormat::jwt) return values;
+  if (question.about == About::connect)
+    values = {{"clientid", question.client_id}, {"password", login_password(question)}};
+  values.emplace_back("username", question.username);
+  return values;
+}
+
 }  // namespace
 
 std::string request_placeholders(About about) {
@@ -33,14 +59,30 @@ std::string request_placeholders(About about) {
   return about == About::topic ? "ucto" : "uc";
 }
 
-std::string request_body(const node::AuthQuestion& question, bool as_json) {
-  std::vector<std::pair<std::string, std::string>> values;
-  if (question.about == About::topic)
-    values.emplace_back("acc", std::to_string(access_number(question.action)));
-  if (question.about != About::rules) values.emplace_back("clientid", question.client_id);
-  if (question.about == About::connect) values.emplace_back("password", question.password.value_or(""));
-  if (question.about == About::topic) values.emplace_back("topic", question.topic);
-  values.emplace_back("username", question.username);
+RequestFormat request_format(std::string_view name) {
+  if (name == "auth_plug") return RequestFormat::auth_plug;
+  return name == "go_auth_jwt" ? RequestFormat::jwt : RequestFormat::http;
+}
+
+std::optional<node::AuthAnswer> answer_unsent(const node::AuthQuestion& question, RequestFormat format) {
+  if (format != RequestFormat::auth_plug) return answer_unasked(question);
+  if (question.about == About::connect && question.password.value_or("").empty())
+    return node::AuthAnswer::unknown("a user name and a password are required");
+  if (question.about != About::connect &&
+      (question.username + question.client_id).find('/') != std::string::npos)
+    return node::AuthAnswer::unknown("its user name or client ID has a slash");
+  return answer_unasked(question);
+}
+
+std::string authorization(const node::AuthQuestion& question, RequestFormat format) {
+  if (format == RequestFormat::http) return {};
+  if (format == RequestFormat::jwt) return "Bearer " + question.username;
+  return "Basic " + sasl::to_base64(question.username + ":" + login_password(question));
+}
+
+std::string request_body(const node::AuthQuestion& question, RequestFormat format, bool as_json) {
+  const RequestFields values = request_fields(question, format);
+  if (values.empty() && as_json) return "null";
   std::vector<std::pair<std::string, Json>> members;
   std::string form;
   for (const auto& [name, value] : values) {

@@ -42,11 +42,11 @@ constexpr Key database_table[] = {
     database_key("auth.{pgsql,mysql,ldap,mongo}.exact_names", Type::flag, "on",
                  "Reject a login whose name differs from the stored one, such as in case or trailing spaces"),
     database_key(
-        "auth.{pgsql,mysql}.result_format", Type::word, "positional",
+        "auth.{pgsql,mysql,mongo}.result_format", Type::word, "positional",
         "How query results are read. positional: as in EMQ X 4; named: by column name, and the "
         "first matching ACL rule decides; go_auth: queries, results and hashes as in mosquitto-go-auth",
         {}, "positional named go_auth"),
-    database_key("auth.{redis,mongo}.result_format", Type::word, "positional",
+    database_key("auth.redis.result_format", Type::word, "positional",
                  "How query results are read. positional: as in EMQ X 4; named: by column name, and the "
                  "first matching ACL rule decides",
                  {}, "positional named"),

@@ -61,6 +61,10 @@ class GoAuthTranslator {
     const std::size_t before = result_.settings.size();
     if (name == "http") {
       add_http();
+    } else if (name == "jwt") {
+      add_jwt();
+    } else if (name == "mongo") {
+      add_mongo();
     } else if (name == "files") {
       add_files(is_alone);
     } else if (name == "postgres" || name == "mysql") {
@@ -72,43 +76,80 @@ class GoAuthTranslator {
   }
 
   void add_http() {
-    const bool tls = value("http_with_tls") == "true";
-    const std::string origin =
-        fmt::format("{}://{}:{}", tls ? "https" : "http", needed("http_host"), needed("http_port"));
-    add_request("user", "auth_req", origin, needed("http_getuser_uri"));
-    add_request("superuser", "super_req", origin, value("http_superuser_uri"));
-    add_request("acl", "acl_req", origin, needed("http_aclcheck_uri"));
-    const std::string mode = value("http_response_mode", "status");
+    const bool tls = value(prefix_ + "with_tls") == "true";
+    std::string origin = fmt::format("{}://{}", tls ? "https" : "http", needed(prefix_ + "host"));
+    // Only jwt_host may include a port.
+    if (prefix_ == "http_" || value("jwt_host").find(':') == std::string::npos)
+      origin += ":" + needed(prefix_ + "port");
+    add_request("user", "auth_req", origin, needed(prefix_ + "getuser_uri"));
+    add_request("superuser", "super_req", origin, value(prefix_ + "superuser_uri"));
+    add_request("acl", "acl_req", origin, needed(prefix_ + "aclcheck_uri"));
+    const std::string mode = value(prefix_ + "response_mode", "status");
     // go-auth would take a typo for `status`, and accept every client that is refused in the body.
     if (mode != "status" && mode != "json" && mode != "text")
-      refuse("auth_opt_http_response_mode must be status, json or text");
+      refuse("auth_opt_" + prefix_ + "response_mode must be status, json or text");
     set("response_format", "go_auth_" + mode);
     constexpr std::uint64_t timeout_max = 300;
-    const std::uint64_t timeout = seconds("http_timeout", 5);
+    const std::uint64_t timeout = seconds(of_http("timeout"), 5);
     set("timeout", fmt::format("{}s", timeout == 0 ? timeout_max : std::min(timeout, timeout_max)));
-    if (value("http_verify_peer") != "true" && tls) {
+    if (value(prefix_ + "verify_peer") != "true" && tls) {
       set("ssl.verify", "false");
-      note(
-          "the certificate of the HTTP service is not verified, because auth_opt_http_verify_peer is not "
-          "true");
+      note("the certificate of the HTTP service is not verified, because auth_opt_" + prefix_ +
+           "verify_peer is not true");
     }
-    if (has_check("acl"))
-      note(
-          "the HTTP service is asked for acc 4 and 1 with the filter of a subscription, not for each "
-          "message: if it allows a filter but denies single topics below it, those denials are not enforced");
+    if (has_check("acl")) note(subscription_check_note);
   }
 
   void add_request(std::string_view check, const std::string& key, const std::string& origin,
                    const std::string& uri) {
     if (!has_check(check) || uri.empty()) return;
-    const bool is_form = value("http_params_mode") == "form";
-    const std::string method = value("http_method");
+    const bool is_form = value(prefix_ + "params_mode") == "form";
+    const std::string method = value(of_http("method"));
     set(key + ".url", origin + uri);
-    if (is_form && method == "GET") refuse("auth_opt_http_params_mode form cannot be used with GET");
+    if (is_form && method == "GET")
+      refuse("auth_opt_" + prefix_ + "params_mode form cannot be used with GET");
+    if (is_form && prefix_ == "jwt_" && method == "PUT") set(key + ".method", "put");
     if (is_form) return;
     if (method == "GET" || method == "PUT") set(key + ".method", method == "GET" ? "get" : "put");
     set(key + ".headers.content_type", "application/json");
-    set(key + ".headers.user_agent", value("http_user_agent"));
+    set(key + ".headers.user_agent", value(prefix_ + "user_agent"));
+  }
+
+  /// The other modes take the user name from the token, which no backend here does.
+  void add_jwt() {
+    if (value("jwt_mode") != "remote")
+      return refuse(fmt::format(
+          "the go-auth backend 'jwt' is not supported with auth_opt_jwt_mode '{}', only with remote",
+          value("jwt_mode")));
+    if (value("jwt_parse_token") == "true") return refuse("auth_opt_jwt_parse_token is not supported");
+    backend_ = std::ranges::count(split_list(value("backends")), "http") != 0 ? "http_2" : "http";
+    set("request_format", "go_auth_jwt");
+    add_http();
+  }
+
+  void add_mongo() {
+    if (value("mongo_disable_superuser") == "true") std::erase(checks_, "superuser");
+    if (checks_.empty()) return;
+    const std::string database = value("mongo_dbname", "mosquitto");
+    const std::string users = value("mongo_users", "users");
+    set("server", value("mongo_host", "localhost") + ":" + value("mongo_port", "27017"));
+    set("database", database);
+    if (!value("mongo_username").empty() && !value("mongo_password").empty()) {
+      set("username", value("mongo_username"));
+      set("password", value("mongo_password"));
+      set("auth_source", value("mongo_authsource", database));
+    }
+    if (value("mongo_use_tls") == "true") set("ssl", "on");
+    set("result_format", "go_auth");
+    set("exact_names", "off");
+    set("auth_query.collection", users);
+    set("auth_query.password_hash", hasher("mongo"));
+    set("super_query.collection", users);
+    set("super_query.super_field", "superuser");
+    set("acl_query.collection", value("mongo_acls", "acls"));
+    if (has_check("user")) set("auth_query.selector", "username=%u");
+    if (has_check("superuser")) set("super_query.selector", "username=%u");
+    if (has_check("acl")) set("acl_query.selector", "username=%u");
   }
 
   void add_files(bool is_alone) {
@@ -184,6 +225,9 @@ class GoAuthTranslator {
       note("each node caches results in its own memory, not in Redis");
   }
 
+  std::string of_http(const std::string& word) const {
+    return (prefix_ == "jwt_" ? "jwt_http_" : "http_") + word;
+  }
   bool has_check(std::string_view check) const { return std::ranges::count(checks_, check) > 0; }
   std::string value(const std::string& word, const std::string& otherwise = {}) {
     used_.insert(word);

@@ -41,6 +41,7 @@ PluginSettings translate_plugin(const MosquittoConf& conf, const MosquittoLine& 
   if (file.find("dynamic_security") != std::string::npos)
     return translate_dynamic_security(plugin, options, read);
   if (file.find("go-auth") != std::string::npos) return translate_go_auth(options);
+  if (file.find("auth-plug.") != std::string::npos) return translate_auth_plug(options);
   if (const std::string word(file_option_of(plugin)); !word.empty())
     return {.obstacle = "it needs plugin_opt_" + word +
                         ", must be the listener's only such file, and must follow all other access plugins"};

@@ -14,12 +14,17 @@ struct PluginSettings {
   MosquittoSettings settings{};
   std::vector<std::string> backends{};  ///< their names in the chain
   std::vector<std::string> notes{};
-  bool is_go_auth = false;
+  bool is_go_auth = false;  ///< or auth-plug, whose backend works alike
   bool allows_all_topics = false;
 };
 
+inline constexpr const char* subscription_check_note =
+    "the HTTP service is asked for acc 4 and 1 with the filter of a subscription, not for each "
+    "message: if it allows a filter but denies single topics below it, those denials are not enforced";
+
 /// The plugin is recognized by the name of its file.
 PluginSettings translate_plugin(const MosquittoConf& conf, const MosquittoLine& plugin, const ReadText& read);
+PluginSettings translate_auth_plug(const MosquittoOptions& options);
 PluginSettings translate_go_auth(const MosquittoOptions& options);
 
 }  // namespace meshmq::config

@@ -55,6 +55,23 @@ Row row_of(const bson_t* document, const Query& query) {
   return row;
 }
 
+Rows rows_in_array(const bson_t* document, const Query& query) {
+  Rows rows;
+  bson_iter_t field;
+  bson_iter_t item;
+  if (!bson_iter_init_find(&field, document, query.array.c_str()) || !BSON_ITER_HOLDS_ARRAY(&field) ||
+      !bson_iter_recurse(&field, &item))
+    return rows;
+  while (bson_iter_next(&item)) {
+    std::uint32_t size = 0;
+    const std::uint8_t* bytes = nullptr;
+    bson_iter_document(&item, &size, &bytes);
+    bson_t inner;
+    if (bytes != nullptr && bson_init_static(&inner, bytes, size)) rows.push_back(row_of(&inner, query));
+  }
+  return rows;
+}
+
 Result<Document> selector_of(const Query& query) {
   Document selector(bson_new());
   for (std::size_t i = 0; i < query.names.size(); ++i) {
@@ -215,8 +232,10 @@ class MongoConnection final : public Connection {
     const Cursor cursor(
         mongoc_collection_find_with_opts(collection.get(), selector->get(), limit.get(), nullptr));
     Rows rows;
-    for (const bson_t* document = nullptr; mongoc_cursor_next(cursor.get(), &document);)
+    for (const bson_t* document = nullptr; mongoc_cursor_next(cursor.get(), &document);) {
+      if (!query.array.empty()) return rows_in_array(document, query);
       rows.push_back(row_of(document, query));
+    }
     bson_error_t error;
     if (!mongoc_cursor_error(cursor.get(), &error)) return rows;
     if (error.domain == MONGOC_ERROR_QUERY) return fail(Errc::refused, error.message);

@@ -87,6 +87,8 @@ LOGINS = [
     Row("auth.jwt.client_claims", "on", may_publish("j", token(client_attrs={"site": "ann"})), False, True,
         DECODED_JWT | OF_SITE),
     Row("auth.http.response_format", "result", logs_in("ann"), OK, DENIED, HTTP),
+    Row("auth.http.request_format", "auth_plug", logs_in("ann", ""), OK, DENIED,
+        HTTP | {"auth.http.response_format": "go_auth_status"}),
     Row("auth.http.auth_req.body", REFUSED, logs_in("ann"), OK, DENIED, HTTP),
     *(Row(f"auth.http.{name}.body", REFUSED, may_publish("ann"), True, False,
           HTTP | {f"auth.http.{name}.url": "{service}"}) for name in ("super_req", "acl_req")),
