@@ -52,8 +52,8 @@ export const zhSettings: Record<string, string> = {
     "对规则重新发布的消息和桥接收到的消息也调用 message.publish 钩子",
   "Send allow_anonymous instead of false as the `result` of client.authenticate to version 1 servers, as EMQ X 4.3 does":
     "与 EMQ X 4.3 一样，向版本 1 的服务器发送 allow_anonymous 而非 false 作为 client.authenticate 的 `result`",
-  "Sender that rules and hooks see for an API message without a clientid; EMQX 5 uses http_api":
-    "API 消息没有 clientid 时，规则和钩子看到的发送者；EMQX 5 使用 http_api",
+  "Sender that rules and hooks see for an API message without a clientid; always_http_api also ignores a clientid, as EMQX 5 does":
+    "API 消息没有 clientid 时，规则和钩子看到的发送者；always_http_api 还会像 EMQX 5 那样忽略 clientid",
   "Whether the latest of two conflicting Sparkplug births on one topic ends the other, or each client keeps its own":
     "同一主题上两条 Sparkplug 出生消息冲突时，是由较新的取代较旧的，还是各客户端保留自己的",
   "How long a sink retries a parked record before it can become a dead letter, unless its resource has give_up_after":

@@ -56,13 +56,16 @@ struct Worker::Parts {
   void handle(WatchesChanged& m, Now) { broker.observation().watch(std::move(m.traces), *m.topics); }
 
   void handle(const PublishRequest& m, Now) {
-    if (warned_of_sender || m.system || m.origin != broker::Origin::api || !m.message->publisher().empty())
-      return;
+    if (warned_of_sender || m.system || m.origin != broker::Origin::api) return;
+    const std::string_view sender = m.message->publisher();
+    if (!sender.empty() && (config.api_sender.empty() || sender == config.api_sender)) return;
     warned_of_sender = hooks.intercepts(m.message->topic()) || integration.has_rule_for(m.message->topic());
-    if (warned_of_sender)
-      context.log.warning(
-          "hooks and rules see no sender for API messages without a clientid. For the sender of EMQX 5, set "
-          "management.publish_sender = http_api");
+    if (!warned_of_sender) return;
+    context.log.warning(
+        "hooks and rules see {}. For the sender of EMQX 5, set management.publish_sender = {}",
+        sender.empty() ? "no sender for API messages without a clientid"
+                       : "the clientid of an API message as its sender",
+        sender.empty() ? "http_api" : "always_http_api");
   }
 
   /// Disconnecting the clients publishes their wills, and returns their unsent messages to shared groups.

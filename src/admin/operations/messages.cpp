@@ -61,7 +61,8 @@ Checked<mqtt::MessagePtr> make_message(node::Control& control, const MessageRequ
   const auto properties = requested_properties(request);
   if (!properties) return tl::unexpected(properties.error());
   std::string_view sender = request.publisher.str();
-  if (sender.empty()) sender = control.access().config().api_sender;
+  if (sender.empty() || control.access().config().ignores_api_client_id)
+    sender = control.access().config().api_sender;
   return mqtt::Message::make({.topic = request.topic,
                               .payload = request.payload,
                               .properties = *properties,

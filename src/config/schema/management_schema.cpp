@@ -8,7 +8,8 @@ namespace meshmq::config {
 namespace {
 
 void set_api_sender(Target& t, const Value& v) {
-  t.config.node.api_sender = v.text == "none" ? "" : v.text;
+  t.config.node.api_sender = v.text == "none" ? "" : "http_api";
+  t.config.node.ignores_api_client_id = v.text == "always_http_api";
 }
 
 template <auto Field>
@@ -184,10 +185,11 @@ constexpr Key management_table[] = {
      Type::word,
      at_once,
      "none",
-     "Sender that rules and hooks see for an API message without a clientid; EMQX 5 uses http_api",
+     "Sender that rules and hooks see for an API message without a clientid; always_http_api also ignores a "
+     "clientid, as EMQX 5 does",
      set_api_sender,
      {},
-     "none http_api"},
+     "none http_api always_http_api"},
     {"management.max_row_limit",
      Type::integer,
      at_once,

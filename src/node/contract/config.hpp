@@ -143,6 +143,7 @@ struct Config {
   Duration disk_stall_timeout = std::chrono::seconds(30);
 
   std::string api_sender{};  ///< management.publish_sender; empty: none
+  bool ignores_api_client_id = false;
 
   RuleSettings rules;
   std::map<std::string, broker::QueueDefinition, std::less<>> queues;  ///< queue.<name>.*
