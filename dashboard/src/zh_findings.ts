@@ -104,6 +104,12 @@ export const zhFindings: Record<string, string> = {
     "ACL 信任用户名，但通过客户端 ID 登录的客户端可以自选用户名",
   "Replace the accounts of `meshmq_ctl clientid list` with users, or match client IDs in the ACL.":
     "请将 `meshmq_ctl clientid list` 中的账户改为用户，或在 ACL 中匹配客户端 ID。",
+  "no MQTT listener is enabled, so no client can connect": "没有启用任何 MQTT 监听器，客户端无法连接",
+  "Configure a listener, or enable one with `meshmq_ctl conf enable`.":
+    "请配置监听器，或用 `meshmq_ctl conf enable` 启用一个。",
+  "the ACL file has no rules": "ACL 文件中没有规则",
+  "Restore its rules before the next start, or set acl_file = none.":
+    "请在下次启动前恢复其规则，或设置 acl_file = none。",
   "an ACL that was emptied by mistake is applied": "被误清空的 ACL 也会生效",
   "after losing its data, this node would accept anonymous clients until it has rejoined":
     "此节点丢失数据后，在重新加入集群之前会接受匿名客户端",

@@ -124,7 +124,10 @@ void parse_lines(std::string_view text, const std::string& path, const Include& 
     const std::size_t equals = line.find('=');
     const std::string key = canonical_key(trim(line.substr(0, is_literal ? equals - 1 : equals)));
     if (equals == std::string_view::npos || !valid_key(key)) {
-      source.errors.push_back(fmt::format("{}: expected `key = value`, not '{}'", origin, line));
+      // What follows the first word may be a secret.
+      const std::string_view word = line.substr(0, line.find_first_of(" \t:=\"'"));
+      source.errors.push_back(
+          fmt::format("{}: expected `key = value`, not '{}{}'", origin, word, word == line ? "" : " ..."));
       continue;
     }
     const std::string_view value = trim(line.substr(equals + 1));

@@ -72,6 +72,10 @@ class Checklist {
       if (!listener.has_tls() && !listener.proxy_protocol) plain.push_back(key);
       if (listener.proxy_protocol && admits_any_host(listener)) proxied.push_back(key);
     }
+    if (config_.listeners.empty())
+      found_.push_back({"no_listener", Severity::warning,
+                        "no MQTT listener is enabled, so no client can connect",
+                        "Configure a listener, or enable one with `meshmq_ctl conf enable`."});
     add_for(open,
             {"open_acl", Severity::warning, "every client may use topics that no ACL rule names",
              "Allow what clients need, end the ACL with `{deny, all}.`, and keep zone.*.enable_acl on."});

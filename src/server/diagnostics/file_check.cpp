@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <utility>
 
 #include "os/thread.hpp"
 #include "server/disk/former_name.hpp"
+#include "server/settings/acl_source.hpp"
 #include "server/settings/config_sources.hpp"
 #include "server/settings/configuration.hpp"
 #include "tls/file_stamps.hpp"
@@ -47,6 +49,13 @@ void abandon_at_exit(std::thread& thread) {
   ::on_exit(end_at_once, nullptr);
 }
 
+/// `none` and /dev/null are empty on purpose.
+bool is_emptied_acl(const std::string& path) {
+  if (std::error_code error; !std::filesystem::is_regular_file(path, error)) return false;
+  const access::AclFile file = read_acl(path);
+  return file.errors.empty() && file.rules->empty();
+}
+
 }  // namespace
 
 class FileCheck::Reader {
@@ -63,7 +72,11 @@ class FileCheck::Reader {
     loaded.config.access.acl_file_enabled = reads_acl;
     if (reads_acl) acl_stamp_.take({acl_file});
     Findings found = check_files(loaded);
-    if (reads_acl) valid_acl_file_ = loaded.errors.empty() ? acl_file : "";
+    const bool is_emptied = reads_acl && is_emptied_acl(acl_file);
+    if (is_emptied)
+      found.push_back({"empty_acl", Severity::warning, "the ACL file has no rules",
+                       "Restore its rules before the next start, or set acl_file = none."});
+    if (reads_acl) valid_acl_file_ = loaded.errors.empty() && !is_emptied ? acl_file : "";
     if (!loaded.errors.empty()) {
       found.push_back({"invalid_files", Severity::serious,
                        "the node would not start again, because its configuration, ACL or certificate files "

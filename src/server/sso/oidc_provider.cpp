@@ -30,7 +30,10 @@ Result<std::string> provider_body(std::string_view what, const Result<http::Resp
   const std::string_view code = known_oauth_error(body["error"].text());
   Errc kind = code == "invalid_grant" ? Errc::refused : Errc::unreachable;
   if (code == "invalid_client" || code == "unauthorized_client") kind = Errc::invalid_argument;
-  return fail(kind, fmt::format("{}: status {}, {}", what, response->status, code));
+  // Only Entra ID's number tells an expired secret from a wrong one. Its description may quote the request.
+  const auto numbers = body["error_codes"].items();
+  const std::string number = numbers.empty() ? "" : fmt::format(" (AADSTS{})", numbers.front().integer());
+  return fail(kind, fmt::format("{}: status {}, {}{}", what, response->status, code, number));
 }
 
 }  // namespace
