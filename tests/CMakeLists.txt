@@ -137,6 +137,7 @@ meshmq_e2e_test(api/roles)
 meshmq_e2e_test(api/taps)
 
 meshmq_e2e_test(browser/dashboard_acl)
+meshmq_e2e_test(browser/dashboard_details)
 meshmq_e2e_test(browser/dashboard_dynsec)
 meshmq_e2e_test(browser/dashboard_names)
 meshmq_e2e_test(browser/dashboard_operating)

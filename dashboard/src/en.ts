@@ -301,6 +301,8 @@ export const en = {
 
   "listeners.address": "Listens on",
   "listeners.connections": "Connections",
+  "listeners.expires": "Expires {at}",
+  "listeners.expired": "Expired {at}",
   "listeners.limit": "Limit",
   "listeners.ended": "Closed connections",
   "listeners.running": "running",
@@ -377,7 +379,7 @@ export const en = {
   "role.looking": "You are a viewer and have read-only access.",
 
   "acl.order":
-    "Rules for the client ID are checked first, then those for the username, then those for all clients. Rules from backends and the ACL file are not shown here. If no rule matches, acl_nomatch applies.",
+    "Rules for the client ID are checked first, then those for the username, then those for all clients. The ACL file and any backends apply as well. If no rule matches, acl_nomatch applies.",
   "acl.clientid": "Client ID",
   "acl.username": "Username",
   "acl.$all": "All clients",
@@ -430,6 +432,7 @@ export const en = {
 
   "users.admins": "Dashboard users",
   "users.keys": "API keys",
+  "users.superuser": "Superuser",
   "users.usernames": "MQTT users",
   "users.clientids": "Client IDs",
   "users.adminsHelp": "Accounts that can log in to the dashboard.",

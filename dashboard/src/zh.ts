@@ -298,6 +298,8 @@ export const zh: Record<keyof typeof en, string> = {
 
   "listeners.address": "监听地址",
   "listeners.connections": "连接数",
+  "listeners.expires": "{at} 到期",
+  "listeners.expired": "已于 {at} 过期",
   "listeners.limit": "上限",
   "listeners.ended": "已结束的连接",
   "listeners.running": "运行中",
@@ -373,7 +375,7 @@ export const zh: Record<keyof typeof en, string> = {
   "role.looking": "您是查看者：可以查看，但不能修改。",
 
   "acl.order":
-    "先检查客户端 ID 的规则，再检查用户名的规则，最后检查所有客户端的规则。此处不显示来自后端和 ACL 文件的规则。没有规则匹配时，由 acl_nomatch 决定。",
+    "先检查客户端 ID 的规则，再检查用户名的规则，最后检查所有客户端的规则。ACL 文件和后端的规则同样生效。没有规则匹配时，由 acl_nomatch 决定。",
   "acl.clientid": "客户端 ID",
   "acl.username": "用户名",
   "acl.$all": "所有客户端",
@@ -423,6 +425,7 @@ export const zh: Record<keyof typeof en, string> = {
 
   "users.admins": "控制台用户",
   "users.keys": "API 密钥",
+  "users.superuser": "超级用户",
   "users.usernames": "MQTT 用户",
   "users.clientids": "客户端 ID",
   "users.adminsHelp": "可以登录此控制台的人。",

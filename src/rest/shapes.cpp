@@ -10,6 +10,7 @@
 #include "rest/openapi/diagnosis_shapes.hpp"
 #include "rest/openapi/dynsec_shapes.hpp"
 #include "rest/openapi/history_shapes.hpp"
+#include "rest/openapi/listener_shapes.hpp"
 #include "rest/openapi/live_shapes.hpp"
 #include "rest/openapi/refusal_shapes.hpp"
 #include "rest/openapi/rule_shapes.hpp"
@@ -77,7 +78,7 @@ constexpr Field new_ban[] = {
     {"at", "integer", "Unix time in seconds; default: now", true},
     {"until", "integer", "Expiry as Unix time in seconds; 0: permanent; default: in five minutes", true},
 };
-constexpr Field client_id[] = {{"clientid", "string", ""}};
+constexpr Field client_id[] = {{"clientid", "string", ""}, {"is_superuser", "boolean", "", true}};
 constexpr Field new_client_id[] = {{"clientid", "string", ""},
                                    holding(Holds::secret, {"password", "string", ""})};
 constexpr Field audit_entry[] = {
@@ -145,7 +146,7 @@ constexpr Field trace_log[] = {
     {"position", "integer", "Offset for the next request"},
     {"items", "string", "Log lines"},
 };
-constexpr Field username[] = {{"username", "string", ""}};
+constexpr Field username[] = {{"username", "string", ""}, {"is_superuser", "boolean", "", true}};
 constexpr Field new_username[] = {{"username", "string", ""},
                                   holding(Holds::secret, {"password", "string", ""})};
 constexpr Field new_password[] = {holding(Holds::secret, {"password", "string", ""})};
@@ -328,16 +329,6 @@ constexpr Field heal[] = {
 };
 constexpr Field healing[] = {{"nodes", "[string]", ""}};
 constexpr Field health[] = {{"node", "string", ""}, {"status", "string", "ok or ready"}};
-constexpr Field listener[] = {
-    {"protocol", "string", "mqtt:tcp, http:dashboard, ..."},
-    {"listen_on", "string", "Address and port; only the port for HTTP listeners"},
-    {"identifier", "string", "Absent for HTTP listeners", true},
-    {"acceptors", "integer", ""},
-    {"max_conns", "integer", ""},
-    {"current_conns", "integer", ""},
-    {"shutdown_count", "counters|[any]", "Closed connections by reason; an empty list if there are none"},
-    {"running", "boolean", "false if the listener is stopped; absent while it runs", true},
-};
 constexpr Field node[] = {
     {"node", "string", ""},
     {"node_status", "string", "Running"},
@@ -516,7 +507,8 @@ constexpr Shape table[] = {
     {"Heal", "A healed network partition", heal},
     {"Healing", "The nodes that a partition is being healed with", healing},
     {"Health", "The result of a health check", health},
-    {"Listener", "A listener", listener},
+    {"Listener", "A listener", listener_shapes::listener},
+    {"ListenerCertificate", "A file of certificates or revocation lists", listener_shapes::certificate},
     {"LiveLink", "A node's link to another node, in a live update", live_shapes::link},
     {"LiveNode", "A node in a live update; counters are totals since its start", live_shapes::one_node},
     {"LiveUpdate", "An update on the WebSocket /api/v4/live", live_shapes::update},

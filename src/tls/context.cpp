@@ -261,6 +261,7 @@ Result<void> Context::use_certificate(Identity& identity, const Certificate& cer
   whole_chain.push_back(std::move(chain->leaf));
   add_expiry(cert_file, whole_chain, identity.expiries);
   identity.hosts = host_names(leaf);
+  if (!identity.expiries.empty()) identity.expiries.back().names = identity.hosts;
   if (!certificate.hostname.empty()) identity.hosts.assign(1, certificate.hostname);
   for (std::string& host : identity.hosts) host = lower(host);
   if (certificate.ocspfile.empty()) return {};

@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { get, path, put } from "../api";
-import { count } from "../format";
+import { count, moment } from "../format";
 import { useText } from "../i18n";
 import { useNodeNames } from "../live";
 import { ActButton, ConfirmButton, Name, Page, Refresh, Tag, useAct } from "../parts/basics";
@@ -8,13 +8,33 @@ import { DataTable } from "../parts/table";
 import type { Listener } from "../types";
 import { GroupList } from "./policy/group_list";
 
+const EXPIRY_WARNING_MS = 14 * 86_400_000;
+
+function Certificate({ file }: { file: NonNullable<Listener["certificates"]>[number] }) {
+  const t = useText();
+  const at = file.expires_at * 1000;
+  const left = at - Date.now();
+  return (
+    <div title={`${file.path}, ${moment(at)}`}>
+      {(file.names.length > 0 ? [...new Set(file.names)] : [file.key]).map((name) => (
+        <div key={name}>
+          <span className="mono">{name}</span>
+        </div>
+      ))}
+      <Tag tone={left <= 0 ? "bad" : left < EXPIRY_WARNING_MS ? "warn" : "plain"}>
+        {t(left <= 0 ? "listeners.expired" : "listeners.expires", { at: moment(at).slice(0, 10) })}
+      </Tag>
+    </div>
+  );
+}
+
 export function ListenersOf({ node }: { node: string }) {
   const t = useText();
   const key = ["listeners", node];
   const { act, busy } = useAct([key]);
   const found = useQuery({
     queryKey: key,
-    queryFn: () => get<Listener[]>(`${path("nodes", node)}/listeners`),
+    queryFn: () => get<Listener[]>(`${path("nodes", node)}/listeners`, { certificates: "true" }),
   });
   const target = (listener: Listener, verb: string) =>
     path("nodes", node, "listeners", listener.identifier ?? "", verb);
@@ -34,7 +54,14 @@ export function ListenersOf({ node }: { node: string }) {
         {
           title: t("listeners.address"),
           sort: (row) => row.listen_on,
-          cell: (row) => <span className="mono">{row.listen_on}</span>,
+          cell: (row) => (
+            <>
+              <span className="mono">{row.listen_on}</span>
+              {row.certificates?.map((file) => (
+                <Certificate key={file.key} file={file} />
+              ))}
+            </>
+          ),
         },
         {
           title: t("common.status"),

@@ -1,12 +1,12 @@
 // Accounts: dashboard users, API keys and MQTT users.
 
-import { Switch, Tabs } from "@mantine/core";
+import { Switch, Tabs, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { get, path, post, put, remove } from "../api";
 import { given, moment } from "../format";
 import { type TextKey, useText } from "../i18n";
-import { Card, ConfirmButton, Exact, FormButton, Note, Page, Refresh, useAct } from "../parts/basics";
+import { Card, ConfirmButton, Exact, FormButton, Note, Page, Refresh, Tag, useAct } from "../parts/basics";
 import { ChangePassword } from "../parts/change_password";
 import { type Field, FieldsForm, PASSWORD_MIN, type Values } from "../parts/fields_form";
 import { useList } from "../parts/list";
@@ -289,12 +289,14 @@ function Keys() {
   );
 }
 
+type ClientUser = { username?: string; clientid?: string; is_superuser?: boolean };
+
 /** auth_username, auth_clientid: they differ by a word. */
 function ClientUsers({ by }: { by: "username" | "clientid" }) {
   const t = useText();
   const target = `auth_${by}`;
   const keys = [[target]];
-  const list = useList<Record<string, string>>(target, target, { configured: "true" });
+  const list = useList<ClientUser>(target, target, { configured: "true", details: "true" });
   const { act } = useAct(keys);
   const label: TextKey = by === "username" ? "login.username" : "clients.clientid";
   const password: Field = { name: "password", label: "login.password", secret: "new" };
@@ -316,6 +318,12 @@ function ClientUsers({ by }: { by: "username" | "clientid" }) {
         </>
       }
     >
+      <TextInput
+        maw={320}
+        label={t("acl.search")}
+        value={list.filters.search ?? ""}
+        onChange={(event) => list.setFilter("search", event.currentTarget.value)}
+      />
       <DataTable
         label={t(by === "username" ? "users.usernames" : "users.clientids")}
         rows={list.rows}
@@ -332,6 +340,11 @@ function ClientUsers({ by }: { by: "username" | "clientid" }) {
                 <Exact>{row[by] ?? ""}</Exact>
               </strong>
             ),
+          },
+          {
+            title: t("role.title"),
+            sort: (row) => row.is_superuser ?? false,
+            cell: (row) => (row.is_superuser ? <Tag tone="warn">{t("users.superuser")}</Tag> : "–"),
           },
           {
             title: t("common.actions"),

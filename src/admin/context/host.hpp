@@ -41,6 +41,7 @@ struct CertificateExpiry {
   std::string path;
   std::int64_t at_s = 0;  ///< seconds since 1970
   bool revocation_list = false;
+  std::vector<std::string> names{};  ///< the host names of a certfile
 };
 
 struct RuntimeInfo {

@@ -66,10 +66,18 @@ Json name_row(SubjectKind kind, const std::string& name) {
 template <SubjectKind kind>
 void list_users(ApiServer& api, const Call& call) {
   admin::Context& context = api.context();
-  answer_page(api, call,
-              call.get("configured") == "true" ? admin::scan_all_users(context, kind)
-                                               : context.control.access().tables().scan_users(kind),
-              [](const node::UserEntry& user) { return name_row(kind, user.first.name); });
+  auto users = call.get("configured") == "true" ? admin::scan_all_users(context, kind)
+                                                : context.control.access().tables().scan_users(kind);
+  if (const std::string part(call.get("search")); !part.empty())
+    users = only(std::move(users), [part](const node::UserEntry& user) {
+      return user.first.name.find(part) != std::string::npos;
+    });
+  answer_page(
+      api, call, std::move(users), [detailed = call.get("details") == "true"](const node::UserEntry& user) {
+        if (!detailed) return name_row(kind, user.first.name);
+        return Json::object(
+            {{std::string(to_string(kind)), user.first.name}, {"is_superuser", user.second.superuser}});
+      });
 }
 
 template <SubjectKind kind>
@@ -150,6 +158,8 @@ void import_encoded_users(ApiServer& api, const Call& call) {
 constexpr Parameter user_list_parameters[] = {
     page_parameters[0],
     page_parameters[1],
+    {"search", "string", "Part of the name"},
+    {"details", "boolean", "Include is_superuser"},
     {"configured", "boolean", "Include the users of auth.user.* or auth.client.*"}};
 
 constexpr Endpoint access_rows[] = {

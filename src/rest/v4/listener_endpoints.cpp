@@ -1,5 +1,7 @@
 // Listeners of every node.
 
+#include <fmt/format.h>
+
 #include "rest/server/api_server.hpp"
 
 namespace meshmq::rest {
@@ -10,8 +12,31 @@ bool speaks_http(std::string_view id) {
   return id.starts_with("http:") || id.starts_with("https:");
 }
 
+using LoadedCertificates = std::vector<admin::CertificateExpiry>;
+
+/// `listener.ssl.external.` for `mqtt:ssl:external`, and `dashboard.listener.https.` for `https:dashboard`.
+std::string key_prefix_of(const std::string& id) {
+  const std::string name = id.substr(id.rfind(':') + 1);
+  const std::string protocol = id.substr(0, id.rfind(':'));
+  if (speaks_http(id)) return fmt::format("{}.listener.{}.", name, protocol);
+  return fmt::format("listener.{}.{}.", protocol.substr(protocol.find(':') + 1), name);
+}
+
+std::vector<Json> certificate_rows(const std::string& id, const LoadedCertificates& all) {
+  const std::string prefix = key_prefix_of(id);
+  std::vector<Json> rows;
+  for (const admin::CertificateExpiry& one : all) {
+    if (!one.setting.starts_with(prefix)) continue;
+    rows.push_back(Json::object({{"key", one.setting.substr(prefix.size())},
+                                 {"path", one.path},
+                                 {"names", Json::strings(one.names)},
+                                 {"expires_at", one.at_s}}));
+  }
+  return rows;
+}
+
 /// As in EMQ X, empty shutdown counts are an empty list, and HTTP listeners have a port but no identifier.
-Json listener_row(const admin::ListenerInfo& listener) {
+Json listener_row(const LoadedCertificates& certificates, const admin::ListenerInfo& listener) {
   Call::Members counts;
   for (const auto& [reason, count] : listener.shutdown_counts) counts.emplace_back(reason, count);
   const bool http = speaks_http(listener.id);
@@ -24,6 +49,8 @@ Json listener_row(const admin::ListenerInfo& listener) {
                        {"shutdown_count", counts.empty() ? Json::array({}) : Json::object(counts)}};
   if (!http) row.emplace_back("identifier", listener.id);
   if (!listener.running) row.emplace_back("running", false);
+  if (const auto rows = certificate_rows(listener.id, certificates); !rows.empty())
+    row.emplace_back("certificates", Json::array(rows));
   return Json::object(row);
 }
 
@@ -32,7 +59,9 @@ void report_listeners(ApiServer& api, const Question& question, Now, const Repor
   std::vector<admin::ListenerInfo> all = api.context().host.listeners();
   for (admin::ListenerInfo& stopped : api.context().host.stopped_listeners())
     all.push_back(std::move(stopped));
-  const Json listeners = Json::array(all, listener_row);
+  LoadedCertificates certificates;
+  if (question.params.contains("certificates")) certificates = api.context().host.certificates();
+  const Json listeners = Json::array(all, std::bind_front(listener_row, certificates));
   if (question.params.contains("_bare")) return done(Report::one(listeners));
   done(Report::one(Json::object({{"node", api.context().name}, {"listeners", listeners}})));
 }
@@ -55,7 +84,9 @@ void list_listeners(ApiServer& api, const Call& call) {
   answer_rows_of_all(api, call, {"listeners"});
 }
 void list_listeners_on_node(ApiServer& api, const Call& call) {
-  answer_of_node(api, call, {"listeners", {{"_bare", "1"}}});
+  Question question{"listeners", {{"_bare", "1"}}};
+  if (call.get("certificates") == "true") question.params["certificates"] = "1";
+  answer_of_node(api, call, question);
 }
 
 void answer_listener_done(const Call& call, bool any) {
@@ -98,6 +129,9 @@ void start_listener_on_node(ApiServer& api, const Call& call) {
   do_with_listener(api, call, "start_listener");
 }
 
+constexpr Parameter node_listener_parameters[] = {
+    {"certificates", "boolean", "Include the certificates that are in use"}};
+
 constexpr Endpoint listener_rows[] = {
     {.method = "GET",
      .path = "/listeners",
@@ -110,7 +144,8 @@ constexpr Endpoint listener_rows[] = {
      .name = "list_node_listeners",
      .help = "List the listeners of one node",
      .run = list_listeners_on_node,
-     .data = "[Listener]"},
+     .data = "[Listener]",
+     .query = node_listener_parameters},
     {.method = "PUT",
      .path = "/listeners/:identifier/restart",
      .name = "restart_listener",
