@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <memory>
@@ -140,7 +141,7 @@ class Play {
       case 0:
         return harness_.advance(Duration(input_.byte() * 100));
       case 1:
-        return harness_.advance(std::chrono::seconds(input_.byte() * 4));
+        return pass_time(std::chrono::seconds(input_.byte() * 4));
       case 2:
         if (TestClient* c = client(who)) c->vanishes();
         return;
@@ -189,6 +190,15 @@ class Play {
       default:
         return send(who, encoded(packet(what & 31), connection(who).version()));
     }
+  }
+
+  /// Two bytes of input can ask for 500 ticks, so beyond `ticked_time_` the clock jumps between a few.
+  void pass_time(Duration length) {
+    const Duration ticked = std::min(length, std::max(ticked_time_, 2 * harness_.config.tick_interval));
+    ticked_time_ -= ticked;
+    harness_.now.mono += length - ticked;
+    harness_.now.wall += (length - ticked).count();
+    harness_.advance(ticked);
   }
 
   void toggle_hold_sessions() {
@@ -415,6 +425,7 @@ class Play {
   std::set<std::string> long_texts_;
   std::optional<RepublishingRule> rule_;
   Harness harness_;
+  Duration ticked_time_ = std::chrono::minutes(2);
   bool only_v5_ = true;
   std::array<TestClient*, connections_max> clients_{};
   std::vector<TestClient*> opened_;
