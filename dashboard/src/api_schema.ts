@@ -243,6 +243,7 @@ export interface components {
         };
         ClientId: {
             clientid: string;
+            is_superuser?: boolean;
         };
         ClientQuota: {
             conn_messages_routing: string;
@@ -474,6 +475,13 @@ export interface components {
                 [key: string]: number;
             } | unknown[];
             running?: boolean;
+            certificates?: components["schemas"]["ListenerCertificate"][];
+        };
+        ListenerCertificate: {
+            key: string;
+            path: string;
+            names: string[];
+            expires_at: number;
         };
         LiveLink: {
             node: string;
@@ -945,6 +953,7 @@ export interface components {
         };
         Username: {
             username: string;
+            is_superuser?: boolean;
         };
         Verification: {
             nodes: string[];
