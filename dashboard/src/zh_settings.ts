@@ -52,8 +52,8 @@ export const zhSettings: Record<string, string> = {
     "对规则重新发布的消息和桥接收到的消息也调用 message.publish 钩子",
   "Send allow_anonymous instead of false as the `result` of client.authenticate to version 1 servers, as EMQ X 4.3 does":
     "与 EMQ X 4.3 一样，向版本 1 的服务器发送 allow_anonymous 而非 false 作为 client.authenticate 的 `result`",
-  "Sender that rules and hooks see for an API message without a clientid; EMQX 5 uses http_api":
-    "API 消息没有 clientid 时，规则和钩子看到的发送者；EMQX 5 使用 http_api",
+  "Sender that rules and hooks see for an API message without a clientid; always_http_api also ignores a clientid, as EMQX 5 does":
+    "API 消息没有 clientid 时，规则和钩子看到的发送者；always_http_api 还会像 EMQX 5 那样忽略 clientid",
   "Whether the latest of two conflicting Sparkplug births on one topic ends the other, or each client keeps its own":
     "同一主题上两条 Sparkplug 出生消息冲突时，是由较新的取代较旧的，还是各客户端保留自己的",
   "How long a sink retries a parked record before it can become a dead letter, unless its resource has give_up_after":
@@ -627,6 +627,8 @@ export const zhSettings: Record<string, string> = {
     "该请求发送的带占位符的 JSON 对象，取代其 `params`",
   "How the HTTP backend allows. status: by status 200; result: only by status 204, or 200 with the result `allow`; go_auth_*: with the requests and responses of mosquitto-go-auth, which replace `params`":
     "HTTP 后端表示允许的方式。status：状态码 200；result：仅限状态码 204，或状态码 200 且 result 为 `allow`；go_auth_*：使用 mosquitto-go-auth 的请求和响应，取代 `params`",
+  "Requests with the go_auth_* response formats: those of the http or jwt backend of mosquitto-go-auth, or of mosquitto-auth-plug":
+    "使用 go_auth_* 响应格式时的请求：同 mosquitto-go-auth 的 http 或 jwt 后端，或同 mosquitto-auth-plug",
   "How query results are read. positional: as in EMQ X 4; named: by column name, and the first matching ACL rule decides; go_auth: queries, results and hashes as in mosquitto-go-auth":
     "查询结果的读取方式。positional：同 EMQ X 4；named：按列名读取，且由第一条匹配的 ACL 规则决定；go_auth：查询、结果和哈希同 mosquitto-go-auth",
   "Password file of mosquitto-go-auth, with lines of name:hash":
@@ -638,6 +640,8 @@ export const zhSettings: Record<string, string> = {
     "使用 mosquitto 动态安全的客户端、组和角色，并在 $CONTROL 上接受其命令",
   "mosquitto's dynamic-security.json, which is loaded once into a cluster without such data; it is never written":
     "mosquitto 的 dynamic-security.json，仅在集群尚无此类数据时加载一次；不会被写入",
+  "Keep a subscribePattern that begins with a wildcard from allowing filters that begin with $, as mosquitto 2.1 does":
+    "像 mosquitto 2.1 那样，以通配符开头的 subscribePattern 不允许以 $ 开头的过滤器",
   "Replace %c and %u in the ACLs of dynamic security that allow, as mosquitto 2.1 does; ACLs that deny always replace them":
     "像 mosquitto 2.1 那样替换动态安全中允许类 ACL 的 %c 和 %u；拒绝类 ACL 始终替换",
   "PBKDF2 iterations for the passwords that commands of dynamic security set":

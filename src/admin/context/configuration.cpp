@@ -164,16 +164,36 @@ std::set<std::string> enable_new_groups(Context& context, ConfigValues& values, 
 /// Call it before the change: the warnings compare the values with the settings in effect.
 ConfigChanged reporting_effect(const Context& context, const ConfigValues& values, bool cluster,
                                const ConfigChanged& done) {
-  return [effect = context.effect(), warnings = context.configuration->warnings_for(values, cluster),
-          done](const std::vector<ConfigChange>& changes) {
-    if (any_refused(changes)) return done(changes);
-    for (const std::string& warning : warnings) effect->warn(warning);
-    done(changes);
-  };
+  return
+      [&context, effect = context.effect(), warnings = context.configuration->warnings_for(values, cluster),
+       done](const std::vector<ConfigChange>& changes) {
+        if (any_refused(changes)) return done(changes);
+        for (const std::string& warning : warnings) effect->warn(warning);
+        note_access_changes(context, changes, *effect);
+        done(changes);
+      };
+}
+
+/// An address makes such a listener the operator's own, without the options of emqx.conf. That must not
+/// happen to one that is being enabled, or is open. Drops an unchanged address, and returns the refusals.
+std::vector<ConfigChange> keep_emqx5_listeners(const Context& context, ConfigValues& values) {
+  const Configuration& running = *context.configuration;
+  for (const auto& one : ConfigValues(values)) {
+    const auto& [key, address] = one;
+    if (address.empty() || !running.is_disabled_in_emqx5(key)) continue;
+    const bool switches = std::ranges::count(values, key + ".enable", &ConfigValues::value_type::first) != 0;
+    if (!switches && running.value_of(key + ".enable") == "false") continue;
+    if (address != running.value_of(key))
+      return {{key, context.name, ConfigResult::refused,
+               "the EMQX 5 configuration defines this listener as disabled: change its address there"}};
+    std::erase(values, one);
+  }
+  return {};
 }
 
 void change_on_members(Context& context, ConfigValues values, ClusterOptions options, Now now,
                        const ConfigChanged& done) {
+  if (const auto refused = keep_emqx5_listeners(context, values); !refused.empty()) return done(refused);
   add_acl_copy(context, values);
   const auto change = std::make_shared<ClusterChange>(
       context, values, options, now,
@@ -280,11 +300,20 @@ bool any_refused(const std::vector<ConfigChange>& changes) {
                      [](const ConfigChange& change) { return change.result == ConfigResult::refused; });
 }
 
+void note_access_changes(const Context& context, const std::vector<ConfigChange>& changes, Effect& effect) {
+  for (const ConfigChange& change : changes) {
+    if (change.result == ConfigResult::changed && context.configuration->affects_access(change.key))
+      effect.affects_all();
+  }
+}
+
 void change_config(Context& context, const ConfigValues& values, bool cluster, Now now,
                    const std::function<void(const std::vector<ConfigChange>&)>& done) {
   if (cluster) return change_on_members(context, values, {}, now, done);
   const ConfigChanged finish = reporting_effect(context, values, /*cluster=*/false, done);
-  finish(context.configuration->change(values));
+  ConfigValues own = values;
+  const auto refused = keep_emqx5_listeners(context, own);
+  finish(refused.empty() ? context.configuration->change(own) : refused);
 }
 
 Json entry_json(const ConfigEntry& entry) {
