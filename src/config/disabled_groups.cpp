@@ -57,8 +57,19 @@ void add_enabled_settings(Merged& merged, const DisabledGroup& group) {
 
 }  // namespace
 
+bool opens_disabled_listener(const Merged& merged) {
+  return std::ranges::any_of(merged.disabled_in_emqx5, [&](const std::string& name) {
+    const auto address = merged.settings.find(name);
+    return name.starts_with("listener.") && address != merged.settings.end() &&
+           address->second.origin != disabled_origin;
+  });
+}
+
 void add_disabled_groups(Merged& merged, const Emqx5Layer& layer) {
+  const auto option = merged.settings.find("migration.disabled_listeners");
+  const bool omits_listeners = option != merged.settings.end() && option->second.value == "omit";
   for (const DisabledGroup& group : layer.disabled) {
+    if (omits_listeners && group.name.starts_with("listener.")) continue;
     if (is_defined_elsewhere(merged, group.name)) continue;
     merged.disabled_in_emqx5.push_back(group.name);
     const std::string key = group.name + ".enable";

@@ -168,6 +168,15 @@ constexpr Key access_table[] = {
                merge_option,
                {},
                "refuse ignore"}),
+    affecting(Affects::nothing,
+              {"migration.disabled_listeners",
+               Type::word,
+               at_once,
+               "list",
+               "Whether the listeners that an EMQX 5 configuration disables are listed and can be enabled",
+               merge_option,
+               {},
+               "list omit"}),
     affecting(Affects::nothing, {"migration.implied_tls_listeners", Type::flag, at_once, "on",
                                  "With an EMQX 5 configuration, a certificate in etc/certs opens ports 8883 "
                                  "and 8084 even if MeshMQ's "

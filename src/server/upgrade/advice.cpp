@@ -132,6 +132,11 @@ config::Values pin_skipped_sso(const Advice& row, const EarlierData& data) {
   return {{std::string(row.key), std::string(row.value)}};
 }
 
+config::Values pin_disabled_listeners(const Advice& row, const EarlierData& data) {
+  if (!data.opens_disabled_listener) return {};
+  return {{std::string(row.key), std::string(row.value)}};
+}
+
 constexpr Advice advice_rows[] = {
     {.key = "mqtt.client_attrs_language",
      .value = "sql",
@@ -163,6 +168,11 @@ constexpr Advice advice_rows[] = {
                   "authenticators of other listeners do not apply",
      .pinned_up_to = version_0_2,
      .matters = has_implied_listeners},
+    {.key = "migration.disabled_listeners",
+     .value = "omit",
+     .otherwise = "a key listener.*.enable opens a listener that the EMQX 5 configuration disables",
+     .pinned_up_to = version_0_4,
+     .pins = pin_disabled_listeners},
     {.key = "migration.emqx_multi_tenancy",
      .value = "ignore",
      .otherwise = "EMQX's multi_tenancy settings that restrict access stop the start",

@@ -19,6 +19,7 @@ struct EarlierData {
   const rule::Catalog& definitions;
   std::span<const config::Setting> translated;  ///< from an EMQX 5 configuration
   std::span<const std::string> warnings{};      ///< of that translation
+  bool opens_disabled_listener = false;         ///< see config::opens_disabled_listener()
 };
 
 struct Advice {

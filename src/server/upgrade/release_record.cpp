@@ -12,6 +12,7 @@
 #include <functional>
 #include <sstream>
 
+#include "config/disabled_groups.hpp"
 #include "server/upgrade/advice.hpp"
 #include "server/upgrade/stored_data.hpp"
 
@@ -70,9 +71,10 @@ std::string examine_store(const config::Request& request, const config::Config& 
   const auto version = last_writer(record, stored);
   if (!version) return readable ? fmt::format("unknown {}\n", stored.version_hash) : "";
   const config::Layers layers = config::read_layers(request);
-  return fmt::format("{} {}\n{}", format_version(*version), stored.version_hash,
-                     config::format_pins(pins_for(
-                         {*version, stored.definitions, layers.emqx5.settings, layers.file.warnings})));
+  return fmt::format(
+      "{} {}\n{}", format_version(*version), stored.version_hash,
+      config::format_pins(pins_for({*version, stored.definitions, layers.emqx5.settings, layers.file.warnings,
+                                    config::opens_disabled_listener(config::merge(layers))})));
 }
 
 void log_upgrade(const Upgrade& upgrade, Logger log) {

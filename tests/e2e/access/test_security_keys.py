@@ -58,7 +58,7 @@ NO_EFFECT_ON_RIGHTS = [
     # Needs a token with an empty attribute, and is tested in test_client_attributes.py.
     "zone.*.mountpoint_allow_empty",
     # These need the files of EMQX 5, and are tested in test_pins.py.
-    "migration.{emqx_multi_tenancy,implied_tls_listeners}",
+    "migration.{emqx_multi_tenancy,implied_tls_listeners,disabled_listeners}",
     # Needs a precondition, and is tested in test_changed_backends.py.
     "zone.*.auth_alias",
     # These need an identity provider, and are tested in test_sso.py.

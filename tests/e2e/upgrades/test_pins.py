@@ -256,6 +256,12 @@ class Emqx5Files(DeploymentTest):
         node.start()
         self.assertEqual(ports(), [1883])
 
+    def test_a_disabled_listener_stays_closed(self):
+        text = 'listeners.tcp.spare {bind = "0.0.0.0:1885", enable = false}'
+        node = self.with_file(text, settings={"listener.tcp.spare.enable": "true"}).start()
+        self.assertTrue(node.listens(1885))
+        self.assertFalse(written_by("0.4.0", node).start().listens(1885))
+
     def test_multi_tenancy(self):
         node = self.with_file("multi_tenancy {\n default_max_sessions = 9\n}\n" + JWT).start()
         node.wait_text("limits for each tenant are not enforced")
