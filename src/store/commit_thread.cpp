@@ -102,7 +102,8 @@ void CommitThread::commit(std::span<Submission> submissions) {
   const std::uint64_t available = reserve_.available();
   for (std::size_t i = 0; i < submissions.size(); ++i) {
     node::StoreOutcome outcome{result, {}, short_of, available};
-    if (!result) outcome.unwritten = std::move(batches_[i]);
+    if (!result || batches_[i].size() <= options_.returned_rows_max)
+      outcome.unwritten = std::move(batches_[i]);
     if (submissions[i].done) submissions[i].done(std::move(outcome));
   }
 }

@@ -30,6 +30,8 @@ struct CommitOptions {
   Duration sync_interval = std::chrono::milliseconds(100);
   std::string reserve{};  ///< file of a DiskReserve; empty: none
   std::string thread_name = "store-writer";
+  /// A batch of up to this many rows is returned even after a success, so that another thread frees it.
+  std::size_t returned_rows_max = 0;
 };
 
 /// Group commit: the batches that arrive during one write form the next.

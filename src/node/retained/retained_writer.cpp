@@ -13,8 +13,8 @@ std::uint64_t RetainedWriter::retain(const mqtt::MessagePtr& message, Now now) {
         config_.retained_payload_bytes_max);
     return 0;
   }
-  const bool grows = !message->payload().empty() && store_.find(message->topic()) == nullptr;
-  if (grows && config_.retained_max != 0 && store_.size() >= config_.retained_max) {
+  const bool full = config_.retained_max != 0 && store_.size() >= config_.retained_max;
+  if (full && !message->payload().empty() && store_.find(message->topic()) == nullptr) {
     log_.about({message->publisher(), {}, message->topic()}, LogLevel::warning,
                "Retained message of client '{}' on '{}' not stored: there are {}, "
                "retainer.max_retained_messages is {}",

@@ -64,6 +64,8 @@ Result<void> SessionDatabase::downgrade() const {
 void SessionDatabase::begin(store::CommitOptions options) {
   options.reserve = reserve_;
   options.thread_name = "journal-writer";
+  // Freeing rows takes a tenth of this busy thread's time. Larger batches would delay the control thread.
+  options.returned_rows_max = 10'000;
   thread_ = std::make_unique<store::CommitThread>(std::move(database_), std::move(options), log_);
 }
 
