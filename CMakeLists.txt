@@ -23,6 +23,7 @@ find_package(Boost 1.81 CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(ZLIB REQUIRED)
 include(BoostUrl)
+include(Sodium)
 
 add_subdirectory(src/base)
 add_subdirectory(src/topic)

@@ -46,6 +46,7 @@ LICENCES = {
     "libidn": "LGPL-3.0-or-later",
     "libidn2": "LGPL-3.0-or-later",
     "libpsl": "MIT",
+    "libsodium": "ISC AND BSD-2-Clause AND CC0-1.0",
     "libssh2": "BSD-3-Clause",
     "libtasn1-6": "LGPL-2.1-or-later",
     "libunistring": "LGPL-3.0-or-later",
@@ -87,7 +88,8 @@ def packages_of_file(path):
 
 def linked(binaries):
     """Debian packages of which something is in the programs, or is loaded with them."""
-    names, suffixes = set(), "a|so"
+    # cmake/Sodium.cmake links a part of libsodium statically.
+    names, suffixes = {"libsodium-dev"}, "a|so"
     for binary in binaries:
         archives = pathlib.Path(f"{binary}.archives")
         if archives.exists():

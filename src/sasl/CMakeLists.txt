@@ -6,4 +6,4 @@ meshmq_module(
   NAME sasl
   LAYER 1
   DEPS base
-  LIBS OpenSSL::Crypto ${ARGON2_LIBRARY} ${CRYPT_LIBRARY} ${IDN_LIBRARY} fmt::fmt)
+  LIBS OpenSSL::Crypto meshmq_sodium ${ARGON2_LIBRARY} ${CRYPT_LIBRARY} ${IDN_LIBRARY} fmt::fmt)

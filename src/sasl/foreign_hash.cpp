@@ -148,6 +148,10 @@ bool scheme_fits(const ForeignScheme& scheme, std::string_view stored, const std
   return !made.empty() && same_secret(hex_digits(made), small_letters(stored));
 }
 
+bool is_slow(const ForeignScheme& scheme) {
+  return scheme.iterations > 0 || scheme.function == "bcrypt";
+}
+
 }  // namespace
 
 Result<void> check_foreign_scheme(std::string_view scheme) {
@@ -171,7 +175,8 @@ Result<ForeignHash> foreign_hash(std::string_view scheme, const std::string& sto
   const auto fits = [how = *parsed, stored, used = salted ? *salt : ""](std::string_view password) {
     return scheme_fits(how, stored, used, std::string(password));
   };
-  return ForeignHash{fits, parsed->iterations > 0 || parsed->function == "bcrypt"};
+  if (!is_slow(*parsed)) return ForeignHash{fits};
+  return ForeignHash{fits, true, fmt::format("{} {}:{}{}", scheme, stored.size(), stored, salt.value_or(""))};
 }
 
 Result<std::string> import_hash(std::string_view scheme, std::string_view stored, std::string_view salt) {
@@ -194,6 +199,12 @@ Result<std::string> import_hash(std::string_view scheme, std::string_view stored
 
 bool is_imported_hash(std::string_view hash) {
   return hash.starts_with(imported_mark);
+}
+
+bool is_slow_imported_hash(std::string_view hash) {
+  hash.remove_prefix(imported_mark.size());
+  const auto scheme = parse_scheme(hash.substr(0, hash.find('$')));
+  return scheme && is_slow(*scheme);
 }
 
 bool imported_hash_fits(std::string_view hash, std::string_view password) {
@@ -219,7 +230,7 @@ Result<ForeignHash> directory_hash(std::string_view stored) {
   const std::string rest = value.substr(close + 1);
   if (name == "crypt" || name == "bcrypt") return foreign_hash("bcrypt", rest, {});
   if (name == "argon2" && rest.starts_with("$argon2id$"))
-    return ForeignHash{std::bind_front(password_fits, rest), true};
+    return ForeignHash{std::bind_front(password_fits, rest), true, rest};
   if (name.starts_with("ssha") || name == "smd5") name.erase(0, 1);
   const std::size_t size = is_digest_name(name) ? named_digest(name, "").size() : 0;
   const auto bytes = from_base64(rest);

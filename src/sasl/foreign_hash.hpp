@@ -17,7 +17,8 @@ Result<void> check_foreign_scheme(std::string_view scheme);
 /// A stored password. Thread rule: any.
 struct ForeignHash {
   std::function<bool(std::string_view password)> fits;
-  bool slow = false;  ///< a check may take seconds
+  bool slow = false;       ///< a check may take seconds
+  std::string identity{};  ///< of a slow one; equal only if the same passwords fit
 };
 
 /// Fails if the scheme wants a salt and the row has none.
@@ -27,6 +28,7 @@ Result<ForeignHash> foreign_hash(std::string_view scheme, const std::string& sto
 /// cannot be a hash of that scheme.
 Result<std::string> import_hash(std::string_view scheme, std::string_view stored, std::string_view salt);
 bool is_imported_hash(std::string_view hash);
+bool is_slow_imported_hash(std::string_view hash);
 bool imported_hash_fits(std::string_view hash, std::string_view password);
 /// LDAP's userPassword: `{SSHA}...`, `{CRYPT}...`. Fails for plain text and unknown schemes.
 Result<ForeignHash> directory_hash(std::string_view stored);

@@ -3,6 +3,7 @@
 #include <argon2.h>
 #include <fmt/format.h>
 #include <openssl/evp.h>
+#include <sodium/crypto_pwhash_argon2id.h>
 
 #include "base/assert.hpp"
 #include "sasl/base64.hpp"
@@ -15,6 +16,7 @@ namespace meshmq::sasl {
 namespace {
 
 constexpr std::string_view argon2_mark = "$argon2id$";
+constexpr std::string_view current_argon2_mark = "$argon2id$v=19$";
 constexpr std::string_view plain_mark = "plain$$";
 constexpr std::uint32_t argon2_lanes = 1;
 constexpr std::size_t argon2_hash_bytes = 32;
@@ -37,7 +39,9 @@ std::string salted_digest(const EVP_MD* algorithm, std::string_view salt, std::s
   return {reinterpret_cast<const char*>(out), size};
 }
 
-std::string argon2(const PasswordHashing& hashing, std::string_view password, std::string_view salt) {
+/// The reference implementation is slower than libsodium, but accepts all parameters.
+std::string reference_argon2(const PasswordHashing& hashing, std::string_view password,
+                             std::string_view salt) {
   std::string encoded(
       argon2_encodedlen(hashing.iterations, hashing.memory_kib, argon2_lanes,
                         static_cast<std::uint32_t>(salt.size()), argon2_hash_bytes, Argon2_id),
@@ -48,6 +52,36 @@ std::string argon2(const PasswordHashing& hashing, std::string_view password, st
   MESHMQ_ASSERT(code == ARGON2_OK, "memory, iterations and salt are in argon2's limits");
   encoded.resize(encoded.find('\0'));
   return encoded;
+}
+
+std::string unpadded_base64(std::string_view bytes) {
+  const std::string text = to_base64(bytes);
+  return text.substr(0, text.find('='));
+}
+
+/// libsodium forbids a null pointer, which an empty view may have.
+const char* non_null(std::string_view text) {
+  return text.empty() ? "" : text.data();
+}
+
+std::string argon2(const PasswordHashing& hashing, std::string_view password, std::string_view salt) {
+  if (salt.size() != crypto_pwhash_argon2id_SALTBYTES) return reference_argon2(hashing, password, salt);
+  std::string tag(argon2_hash_bytes, '\0');
+  const int code = crypto_pwhash_argon2id(
+      reinterpret_cast<unsigned char*>(tag.data()), tag.size(), non_null(password), password.size(),
+      reinterpret_cast<const unsigned char*>(salt.data()), hashing.iterations,
+      std::size_t{hashing.memory_kib} * 1024, crypto_pwhash_argon2id_ALG_ARGON2ID13);
+  MESHMQ_ASSERT(code == 0, "memory and iterations are in argon2's limits");
+  return fmt::format("{}m={},t={},p={}${}${}", current_argon2_mark, hashing.memory_kib, hashing.iterations,
+                     argon2_lanes, unpadded_base64(salt), unpadded_base64(tag));
+}
+
+/// Imported hashes may have an older version or a shorter tag than libsodium reads.
+bool argon2_fits(const std::string& hash, std::string_view password) {
+  const std::size_t tag_bytes = (hash.size() - hash.rfind('$') - 1) * 3 / 4;
+  if (!hash.starts_with(current_argon2_mark) || tag_bytes < crypto_pwhash_argon2id_BYTES_MIN)
+    return argon2id_verify(hash.c_str(), password.data(), password.size()) == ARGON2_OK;
+  return crypto_pwhash_argon2id_str_verify(hash.c_str(), non_null(password), password.size()) == 0;
 }
 
 /// scheme$salt$digest
@@ -72,13 +106,18 @@ std::string hash_password(const PasswordHashing& hashing, std::string_view passw
 }
 
 bool password_fits(const std::string& hash, std::string_view password) {
-  if (hash.starts_with(argon2_mark))
-    return argon2id_verify(hash.c_str(), password.data(), password.size()) == ARGON2_OK;
+  if (hash.starts_with(argon2_mark)) return argon2_fits(hash, password);
   if (is_imported_hash(hash)) return imported_hash_fits(hash, password);
   if (hash.starts_with("$6$") || hash.starts_with("$7$")) return mosquitto_hash_fits(hash, password);
   if (!hash.starts_with(plain_mark)) return digest_fits(hash, password);
   const auto known = from_base64(std::string_view(hash).substr(plain_mark.size()));
   return known && equal(sasl::hash(Digest::sha256, *known), sasl::hash(Digest::sha256, password));
+}
+
+bool is_fast_hash(std::string_view hash) {
+  if (is_imported_hash(hash)) return !is_slow_imported_hash(hash);
+  return hash.starts_with(plain_mark) || hash.starts_with("$6$") ||
+         algorithm(hash.substr(0, hash.find('$'))) != nullptr;
 }
 
 }  // namespace meshmq::sasl

@@ -23,5 +23,7 @@ std::string hash_password(const PasswordHashing& hashing, std::string_view passw
 /// The check is as slow as hash_password(), and its time does not tell where the hashes differ. Hashes of
 /// mosquitto and those of import_hash() are read too; one that cannot be read fits no password.
 bool password_fits(const std::string& hash, std::string_view password);
+/// Whether a guess costs at most one digest, unlike with Argon2id, bcrypt and PBKDF2.
+bool is_fast_hash(std::string_view hash);
 
 }  // namespace meshmq::sasl

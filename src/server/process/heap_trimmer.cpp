@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "os/hash_memory.hpp"
 #include "os/thread.hpp"
 #include "server/system/system_load.hpp"
 
@@ -61,7 +62,10 @@ Duration pause_after_trim(Duration took, std::uint64_t returned_bytes) {
 HeapTrimmer::HeapTrimmer()
     : thread_(os::start_required_thread("heap-trimmer", [stopped = stop_.get_future().share()] {
         Duration wait = trim_pause_min;
-        while (stopped.wait_for(wait) == std::future_status::timeout) wait = trim_heap();
+        while (stopped.wait_for(std::min(wait, trim_pause_min)) == std::future_status::timeout) {
+          os::HashMemory::of_process().trim();
+          wait = wait > trim_pause_min ? wait - trim_pause_min : trim_heap();
+        }
       })) {
   bound_free_ends();
   disable_fast_bins();
