@@ -666,6 +666,10 @@ export const zhSettings: Record<string, string> = {
     "`user` 和 `clientid` 的新密码的保存方式；EMQ X 的 plain、md5、sha、sha256 和 sha512 容易被破解",
   "Argon2id memory cost; higher values slow down both brute-force attacks and every password check":
     "一次 argon2id 运算所用的内存：既增加破解成本，也增加每次 CONNECT 的开销",
+  "How long a verified password is accepted without hashing it again; 0: no caching":
+    "已验证的密码在多长时间内无需再次计算哈希；0：不缓存",
+  "Maximum number of verified passwords that a node caches, and of those that it keeps for retries":
+    "节点缓存的已验证密码数量上限，也是为重试而保留的数量上限",
   "Argon2id time cost (number of passes over the memory)": "argon2id 的迭代次数",
   "Iteration count for new SCRAM credentials": "SCRAM 的迭代次数，越大越难破解；仅对新密码生效",
   "Maximum number of concurrent password checks, and of concurrent SCRAM exchanges; further clients are refused with Server busy":

@@ -122,15 +122,17 @@ AuthAnswer password_answer(std::string_view scheme, const db::Row& row) {
   const auto hash = sasl::foreign_hash(scheme, row[0][0], salted ? std::optional(row[1][0]) : std::nullopt);
   if (!hash)
     return AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "the user's row " + hash.error().message);
-  return AuthAnswer::check({hash->fits, hash->slow});
+  return AuthAnswer::check({hash->fits, hash->slow, hash->identity});
 }
 
 AuthAnswer directory_password_answer(const db::Cell& values) {
   std::vector<sasl::ForeignHash> hashes;
   std::string problem = "has no password that auth.ldap.bind_dn can read";
+  std::string identity;
   for (const std::string& value : values) {
     if (auto hash = sasl::directory_hash(value)) {
       hashes.push_back(std::move(*hash));
+      identity += fmt::format("{}:{}", value.size(), value);
     } else {
       problem = hash.error().message;
     }
@@ -142,7 +144,7 @@ AuthAnswer directory_password_answer(const db::Cell& values) {
     return std::any_of(hashes.begin(), hashes.end(), [&](const auto& hash) { return hash.fits(password); });
   };
   AuthAnswer answer = AuthAnswer::check(
-      {fits, std::any_of(hashes.begin(), hashes.end(), std::mem_fn(&sasl::ForeignHash::slow))});
+      {fits, std::any_of(hashes.begin(), hashes.end(), std::mem_fn(&sasl::ForeignHash::slow)), identity});
   answer.reason = mqtt::ReasonCode::bad_user_name_or_password;
   return answer;
 }

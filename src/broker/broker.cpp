@@ -76,6 +76,10 @@ std::size_t Broker::handle_bytes(ConnId conn, std::string_view bytes, Now now) {
   return parts_->receiving.handle(conn, bytes, now);
 }
 
+void Broker::input_ended(ConnId conn, std::string_view unread) {
+  parts_->authenticating.input_ended(conn, unread);
+}
+
 void Broker::closed(ConnId conn, Now now) {
   Channel* channel = parts_->world.channels.find(conn);
   if (channel != nullptr) parts_->closing.lost(*channel, now);

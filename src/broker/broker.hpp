@@ -66,6 +66,8 @@ class Broker {
   /// A prefetch hint: handle_bytes() follows for these connections. It changes nothing; unknown ids are
   /// allowed.
   void expect_bytes(std::span<const ConnId> conns) const;
+  /// After Output::read_ahead(): the client sends nothing beyond `unread`. The connection stays open.
+  void input_ended(ConnId conn, std::string_view unread);
   /// The socket was closed by either side.
   void closed(ConnId conn, Now now);
   /// The connection's queued output fell below half of Config::output_bytes_max.

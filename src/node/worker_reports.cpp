@@ -41,6 +41,7 @@ void WorkerReports::handle(const Query& query, Now now) {
     case QueryKind::client_problems:
       return clients.find_problems(now, [this, reply](const broker::ClientProblems& problems) mutable {
         reply.problems = problems;
+        reply.stats = worker_.broker.clients().stats();
         worker_.ports.to_control(std::make_unique<QueryReply>(std::move(reply)));
       });
     case QueryKind::topic_counts:

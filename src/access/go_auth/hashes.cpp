@@ -48,8 +48,8 @@ node::AuthAnswer hash_answer(const std::string& hasher, const std::string& store
   if (hasher.starts_with("pbkdf2")) hash = pbkdf2_hash(text, hasher != "pbkdf2");
   if (hasher == "bcrypt" && text.starts_with("$2")) hash = *sasl::foreign_hash(hasher, text, {});
   if (hasher == "argon2id" && text.starts_with("$argon2id$"))
-    hash = sasl::ForeignHash{std::bind_front(sasl::password_fits, text), true};
-  if (hash) return node::AuthAnswer::check({hash->fits, hash->slow});
+    hash = sasl::ForeignHash{std::bind_front(sasl::password_fits, text), true, text};
+  if (hash) return node::AuthAnswer::check({hash->fits, hash->slow, hash->identity});
   return node::AuthAnswer::deny(mqtt::ReasonCode::not_authorized,
                                 "the stored password is not a hash of the format " + hasher);
 }

@@ -6,6 +6,7 @@
 
 #include "admin/context/sso_counters.hpp"
 #include "broker/contract/metrics.hpp"
+#include "node/access/password_counters.hpp"
 #include "node/integration/status.hpp"
 
 namespace meshmq::admin {
@@ -21,6 +22,21 @@ inline constexpr CounterRow<broker::Metrics> worker_counter_rows[] = {
 #define MESHMQ_COUNTER(member, name, help) {&broker::Metrics::member, name, help},
 #define MESHMQ_COUNTER_ALIAS MESHMQ_COUNTER
 #include "broker/contract/counters.inc"
+};
+
+inline constexpr CounterRow<node::PasswordCounters> password_counter_rows[] = {
+    {&node::PasswordCounters::cache_full, "passwords.cache.full",
+     "Verified passwords not remembered because of auth.login_cache.max_entries"},
+    {&node::PasswordCounters::cache_hits, "passwords.cache.hits", "Logins verified by the login cache"},
+    {&node::PasswordCounters::dropped, "passwords.checks.dropped",
+     "Password checks not started because the client left or timed out"},
+    {&node::PasswordCounters::matched, "passwords.checks.matched", "Passwords that were hashed and correct"},
+    {&node::PasswordCounters::mismatched, "passwords.checks.mismatched",
+     "Passwords that were hashed and wrong"},
+    {&node::PasswordCounters::refused, "passwords.checks.refused",
+     "Password checks refused because too many were waiting"},
+    {&node::PasswordCounters::reused, "passwords.checks.reused",
+     "Logins verified by the check of an earlier attempt"},
 };
 
 inline constexpr CounterRow<node::SparkplugCounters> sparkplug_counter_rows[] = {

@@ -89,6 +89,7 @@ std::string discard_help(std::string_view name) {
 
 std::string counter_help(std::string_view name) {
   std::string text(row_help(worker_counter_rows, name));
+  if (text.empty()) text = row_help(password_counter_rows, name);
   if (text.empty()) text = row_help(sparkplug_counter_rows, name);
   if (text.empty()) text = row_help(sso_counter_rows, name);
   if (name.starts_with("webhook.")) text = "Events of this kind that were queued for the webhook";

@@ -27,6 +27,10 @@ void add_web_hook_counters(const node::Integration& integration, Counters& count
   counters.insert(counters.end(), sums.begin(), sums.end());
 }
 
+void add_password_counters(const node::PasswordCounters& counted, Counters& counters) {
+  for (const auto& row : password_counter_rows) counters.emplace_back(row.name, counted.*row.member);
+}
+
 void add_sparkplug_counters(const node::SparkplugCounters& counted, Counters& counters) {
   if (counted == node::SparkplugCounters()) return;
   for (const auto& row : sparkplug_counter_rows) counters.emplace_back(row.name, counted.*row.member);
@@ -64,6 +68,7 @@ Counters metrics_of(Context& context, const std::vector<node::QueryReply>& repli
       counters.emplace_back("auth." + member.name + "." + name, value);
   }
   for (auto& counter : hook_counters(context.hook_servers)) counters.push_back(std::move(counter));
+  add_password_counters(context.control.access().chain().password_checks().counters(), counters);
   add_sparkplug_counters(integration_of(context).sparkplug_counters(), counters);
   if (context.sso_logins) add_sso_counters(*context.sso_logins, counters);
   add_web_hook_counters(integration_of(context), counters);

@@ -66,6 +66,8 @@ class Output {
   /// again on resumption, whether or not more has arrived.
   virtual void pause_reading(ConnId conn) = 0;
   virtual void resume_reading(ConnId conn) = 0;
+  /// During this pause, the shell may read a little ahead in order to call Broker::input_ended().
+  virtual void read_ahead(ConnId) {}
   /// Queued output is not written until resume_writing() or close().
   virtual void pause_writing(ConnId conn) = 0;
   virtual void resume_writing(ConnId conn) = 0;

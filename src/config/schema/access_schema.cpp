@@ -36,6 +36,10 @@ void answer_cache(Target& t, const Value& v) {
   assign(t.config.node.auth_cache.*Field, v);
 }
 template <auto Field>
+void login_cache(Target& t, const Value& v) {
+  assign(t.config.node.login_cache.*Field, v);
+}
+template <auto Field>
 void worker_access(Target& t, const Value& v) {
   assign(t.config.node.broker.*Field, v);
 }
@@ -361,6 +365,19 @@ constexpr Key access_table[] = {
      "Maximum number of cached results per backend on each node",
      answer_cache<&Cached::entries_max>,
      {0, UINT32_MAX}},
+    affecting(Affects::nothing,
+              {"auth.login_cache.ttl", Type::duration_or_integer, at_once, "0",
+               "How long a verified password is accepted without hashing it again; 0: no caching",
+               login_cache<&node::LoginCacheSettings::ttl>, up_to_a_year}),
+    affecting(
+        Affects::nothing,
+        {"auth.login_cache.max_entries",
+         Type::integer,
+         at_once,
+         "100000",
+         "Maximum number of verified passwords that a node caches, and of those that it keeps for retries",
+         login_cache<&node::LoginCacheSettings::entries_max>,
+         {0, UINT32_MAX}}),
     {"auth.stale_max", Type::duration_or_integer, at_once, "10m",
      "How long after acl_cache_ttl connected clients keep their cached ACL while a backend is unavailable",
      worker_access<&B::auth_stale_max>, up_to_a_year},

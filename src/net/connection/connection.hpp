@@ -52,18 +52,19 @@ struct Connection {
   std::uint16_t home : 15 = 0;      ///< WorkerIndex, while it is moving
   bool writing_paused : 1 = false;  ///< not written, by order of the broker
   State state : 3 = State::open;
-  std::uint8_t cause : 5 = 0;  ///< ShutdownCause, once it is not open any more
-  bool reading : 1 = false;    ///< waits for input
-  bool writing : 1 = false;    ///< waits for room: the kernel's buffer is full
-  bool paused : 1 = false;     ///< by the broker
-  bool dirty : 1 = false;      ///< is in the list of connections to flush
-  bool behind : 1 = false;     ///< is in the backlog of a wide fan-out
-  bool timed : 1 = false;      ///< is in the list of those with a deadline
-  bool pressed : 1 = false;    ///< output was above half the limit; the broker waits for drained()
-  bool known : 1 = false;      ///< to the broker
-  bool choked : 1 = false;     ///< not read, because it does not read its stage's responses
-  bool bulky : 1 = false;      ///< its last read was too large for a batch
-  Readiness watched{};         ///< at least what it waits for
+  std::uint8_t cause : 5 = 0;    ///< ShutdownCause, once it is not open any more
+  bool reading : 1 = false;      ///< waits for input
+  bool writing : 1 = false;      ///< waits for room: the kernel's buffer is full
+  bool paused : 1 = false;       ///< by the broker
+  bool dirty : 1 = false;        ///< is in the list of connections to flush
+  bool behind : 1 = false;       ///< is in the backlog of a wide fan-out
+  bool timed : 1 = false;        ///< is in the list of those with a deadline
+  bool pressed : 1 = false;      ///< output was above half the limit; the broker waits for drained()
+  bool known : 1 = false;        ///< to the broker
+  bool choked : 1 = false;       ///< not read, because it does not read its stage's responses
+  bool bulky : 1 = false;        ///< its last read was too large for a batch
+  bool reads_ahead : 1 = false;  ///< instead of `paused`: its input collects in `unread`
+  Readiness watched{};           ///< at least what it waits for
 };
 static_assert(ShutdownCause::count <= 32, "Connection::cause holds five bits");
 // Every idle connection pays for a larger one.

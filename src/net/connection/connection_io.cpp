@@ -88,10 +88,19 @@ bool ConnectionTable::count_read(Connection& c, ssize_t result) {
   }
   // A connection that takes no input any more finds its end with the next read, or has one already.
   if (result == -EAGAIN || result == -EINTR || !takes_input(c)) return false;
-  c.state = State::gone;
-  c.cause = result == 0 ? ShutdownCause::tcp_closed : ShutdownCause::tcp_error;
-  mark_dirty(c);
+  end_input(c, result == 0 ? ShutdownCause::tcp_closed : ShutdownCause::tcp_error);
   return false;
+}
+
+/// A connection that reads ahead finds the end again after it has been resumed.
+void ConnectionTable::end_input(Connection& c, std::uint8_t cause) {
+  if (c.reads_ahead) {
+    pause_reading(c.id);
+    return host_.broker().input_ended(c.id, c.unread.bytes());
+  }
+  c.state = State::gone;
+  c.cause = cause;
+  mark_dirty(c);
 }
 
 /// Moves what is unread in front of the input, where that copies less than appending the input to it.
@@ -114,6 +123,7 @@ void ConnectionTable::receive(Connection& c, std::string_view bytes) {
   const std::string_view rest = bytes.substr(handle(c, bytes));
   if (c.state == State::moving) return hand_over(c, rest);
   if (alone || rest.size() != bytes.size()) c.unread.assign(rest);
+  if (rest.size() >= ahead_bytes_max && c.reads_ahead) pause_reading(c.id);
 }
 
 std::size_t ConnectionTable::handle(Connection& c, std::string_view bytes) {

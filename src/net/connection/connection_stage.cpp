@@ -28,6 +28,7 @@ void reuse(std::string& buffer) {
 // ---------------------------------------------------------------- in
 
 void ConnectionTable::feed(Connection& c, std::string_view bytes) {
+  if (c.state == State::opening && sheds_handshake(c)) return mark_dirty(c);
   bool more = true;
   while (more && takes_input(c)) {
     if (c.transport->stage == nullptr) {
@@ -45,8 +46,7 @@ void ConnectionTable::feed(Connection& c, std::string_view bytes) {
       c.transport->stage = nullptr;
       more = !bytes.empty();
     } else if (status == StageStatus::closed && takes_input(c) && up_.size() < StageIo::up_bytes_max) {
-      c.state = State::gone;
-      c.cause = ShutdownCause::tcp_closed;
+      end_input(c, ShutdownCause::tcp_closed);
     }
   }
   if (c.state == State::open || c.state == State::opening) {
@@ -54,6 +54,15 @@ void ConnectionTable::feed(Connection& c, std::string_view bytes) {
   } else {
     mark_dirty(c);
   }
+}
+
+bool ConnectionTable::sheds_handshake(Connection& c) {
+  if (!c.transport->stage->awaits_key_exchange()) return false;
+  const WaitingInput input = waiting_input(c.socket.get());
+  if (!shedding_.sheds(input, host_.turn().mono)) return false;
+  c.state = State::gone;
+  c.cause = input.peer_closed ? ShutdownCause::tcp_closed : ShutdownCause::handshake_timeout;
+  return true;
 }
 
 StageStatus ConnectionTable::feed_once(Connection& c, std::string_view& bytes) {

@@ -284,12 +284,26 @@ broker::SocketTraffic ConnectionTable::traffic(broker::ConnId conn) const {
 }
 
 void ConnectionTable::pause_reading(broker::ConnId conn) {
-  at(conn).paused = true;
+  Connection& c = at(conn);
+  c.paused = true;
+  c.reads_ahead = false;
+}
+
+void ConnectionTable::read_ahead(broker::ConnId conn) {
+  Connection& c = at(conn);
+  c.reads_ahead = true;
+  c.paused = false;
 }
 
 void ConnectionTable::resume_reading(broker::ConnId conn) {
   Connection& c = at(conn);
-  if (!c.paused) return;
+  if (c.reads_ahead) {
+    // The end of the input must not be read before `unread` has been handled.
+    c.reads_ahead = false;
+    c.reading = false;
+  } else if (!c.paused) {
+    return;
+  }
   c.paused = false;
   resumed_.push_back(conn);
 }

@@ -15,6 +15,7 @@
 #include "broker/broker.hpp"
 #include "broker/contract/ports.hpp"
 #include "net/connection/connection.hpp"
+#include "net/connection/handshake_shedding.hpp"
 #include "net/connection/listener_ledger.hpp"
 #include "net/connection/output_queue.hpp"
 #include "net/connection/turn_reads.hpp"
@@ -117,6 +118,7 @@ class ConnectionTable final : public broker::Output {
   void close(broker::ConnId conn, broker::CloseReason reason) override;
   void pause_reading(broker::ConnId conn) override;
   void resume_reading(broker::ConnId conn) override;
+  void read_ahead(broker::ConnId conn) override;
   void pause_writing(broker::ConnId conn) override { at(conn).writing_paused = true; }
   void resume_writing(broker::ConnId conn) override;
   void move(broker::ConnId conn, broker::WorkerIndex home) override;
@@ -132,6 +134,8 @@ class ConnectionTable final : public broker::Output {
   /// messages share the system calls of those who still wait.
   static constexpr std::size_t turn_fan_out_max = 64;
   static constexpr std::size_t input_bytes_max = 64 * 1024;
+  /// Reading ahead stops once a connection has this much unread input.
+  static constexpr std::size_t ahead_bytes_max = 4 * 1024;
   /// Headroom before the input, for a partial packet left by an earlier read.
   static constexpr std::size_t carried_bytes_max = 32 * 1024;
   /// Handed to the broker at a time, so that what it makes of them can be written before there is too much of
@@ -170,6 +174,7 @@ class ConnectionTable final : public broker::Output {
   void on_ready(std::uint32_t id, Readiness ready);
   void on_readable(Connection& c);
   bool count_read(Connection& c, ssize_t result);
+  void end_input(Connection& c, std::uint8_t cause);
   void on_writable(Connection& c);
   static std::string_view behind_unread(Connection& c, char* input, std::size_t size);
   void receive(Connection& c, std::string_view bytes);
@@ -194,6 +199,7 @@ class ConnectionTable final : public broker::Output {
   // --- bytes of connections with a stage (connection_stage.cpp)
   void feed(Connection& c, std::string_view bytes);
   StageStatus feed_once(Connection& c, std::string_view& bytes);
+  bool sheds_handshake(Connection& c);
   void feed_rest(Connection& c);
   void fail_stage(Connection& c, const std::string& why);
   void write_staged(Connection& c);
@@ -222,6 +228,7 @@ class ConnectionTable final : public broker::Output {
   std::vector<broker::ConnId> readable_;
   std::vector<Connection*> batched_;  ///< one for each call of batch_
   SocketBatch batch_;
+  HandshakeShedding shedding_;
 
   std::unique_ptr<char[]> input_ = std::make_unique<char[]>(carried_bytes_max + input_bytes_max);
   OutputPool pool_;

@@ -61,6 +61,8 @@ class Stage {
   virtual bool send(std::span<const iovec> plain, std::string& down) = 0;
   /// Writes the closing bytes. Called once after the last send(), but not after a failure.
   virtual void close(std::string& down) = 0;
+  /// Whether an expensive handshake has yet to begin, which a client cannot complete after closing.
+  virtual bool awaits_key_exchange() const { return false; }
   /// Called once, when the handshake is over.
   virtual void describe(PeerFacts& peer) const = 0;
   /// Why it failed, for the operator: `TLS: no shared cipher`.

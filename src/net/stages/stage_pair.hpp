@@ -18,6 +18,9 @@ class StagePair final : public Stage {
   StageStatus receive(std::string_view& bytes, StageIo& io) override;
   bool send(std::span<const iovec> plain, std::string& down) override;
   void close(std::string& down) override;
+  bool awaits_key_exchange() const override {
+    return (lower_ && lower_->awaits_key_exchange()) || upper_->awaits_key_exchange();
+  }
   void describe(PeerFacts& peer) const override;
   std::string error() const override;
 

@@ -188,6 +188,10 @@ void TlsStage::close(std::string& down) {
   ERR_clear_error();
 }
 
+bool TlsStage::awaits_key_exchange() const {
+  return !failed_ && SSL_get_state(ssl_.get()) == TLS_ST_BEFORE;
+}
+
 void TlsStage::describe(PeerFacts& peer) const {
   X509* certificate = SSL_get0_peer_certificate(ssl_.get());
   if (certificate == nullptr) {

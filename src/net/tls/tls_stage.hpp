@@ -28,6 +28,7 @@ class TlsStage final : public Stage {
   StageStatus receive(std::string_view& bytes, StageIo& io) override;
   bool send(std::span<const iovec> plain, std::string& down) override;
   void close(std::string& down) override;
+  bool awaits_key_exchange() const override;
   void describe(PeerFacts& peer) const override;
   std::string error() const override { return error_; }
   const Failure& failure() const { return failure_; }

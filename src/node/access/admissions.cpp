@@ -88,6 +88,9 @@ Admission Admissions::begin_exchange(const Asker& asker, AdmissionRequest& reque
   exchange_slots_.set_places(config_.auth_pending_max);
   exchange_slots_.leave(asker);
   const auto slot = exchange_slots_.take(asker, share_of_address(host_of(exchange.request.peername)));
+  if (!slot.admitted) return busy();
+  // Until tick() finds it stalled, it keeps its slot. In a storm, retries would evict each other for ever.
+  exchange_slots_.set_served(asker, true);
   if (slot.leaves) {
     exchanges_.erase(*slot.leaves);
     answer(*slot.leaves, busy());
@@ -155,6 +158,8 @@ void Admissions::handle(const AdmitNoMore& m, Now) {
 void Admissions::tick(Now now) {
   chain_.tick(now);
   std::erase_if(exchanges_, [&](const auto& item) {
+    const bool stalled = item.second.deadline - now.mono <= config_.auth_timeout / 2;
+    if (stalled) exchange_slots_.set_served(item.first, false);
     if (item.second.deadline > now.mono) return false;
     answer(item.first,
            refusal(ReasonCode::not_authorized, "the client did not continue within auth.timeout"));

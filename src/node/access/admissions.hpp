@@ -32,6 +32,7 @@ class Admissions final : public ControlPart {
   void handle(AdmitRequest& m, Now now);
   void handle(AdmitMore& m, Now now);
   void handle(const AdmitNoMore& m, Now now);
+  void handle(const AdmitAbandoned& m, Now now) { chain_.abandon({m.worker, m.token}, now); }
   /// The result of ControlPorts::check_password().
   void password_checked(PasswordCheckId id, bool fits) { stored_users_.password_checked(id, fits); }
   void tick(Now now) override;

@@ -24,6 +24,7 @@ using AuthQuestionId = StrongId<struct AuthQuestionIdTag, std::uint64_t>;
 struct StoredPassword {
   std::function<bool(std::string_view password)> fits{};
   bool slow = false;         ///< bcrypt, PBKDF2: too slow for the control thread
+  std::string identity{};    ///< equal only if the same passwords fit; empty: unknown
   std::uint64_t serial = 0;  ///< set by the chain, to distinguish rows
 };
 
@@ -141,6 +142,8 @@ class AuthSource {
   /// A result that still arrives is ignored. An AuthBackend gets this call only on a timeout, and should
   /// close that connection, because the next request may follow immediately.
   virtual void cancel(AuthQuestionId) {}
+  /// The client has closed its connection. True: the request is still queued, and should be cancelled.
+  virtual bool abandon(AuthQuestionId) { return false; }
 };
 
 /// One kind of request, as configured.

@@ -46,13 +46,13 @@ void AuthChain::keep_only(const std::vector<std::string>& names) {
 }
 
 void AuthChain::set_offload(AuthOffload offload) {
-  const auto refuse = [this](AuthQuestionId id) {
-    AuthAnswer busy = AuthAnswer::busy();
-    busy.keep = Duration(0);
-    hashes_->answered(id, busy);
+  const auto skip = [this](AuthQuestionId id, PasswordChecks::Skipped why) {
+    AuthAnswer answer = why == PasswordChecks::Skipped::busy ? AuthAnswer::busy() : AuthAnswer::allow();
+    answer.keep = Duration(0);
+    hashes_->answered(id, answer);
   };
   hashes_ = std::make_unique<BackendGate>(
-      context_, std::make_unique<SlowHashes>(password_checks_, std::move(offload), refuse));
+      context_, std::make_unique<SlowHashes>(password_checks_, std::move(offload), skip));
 }
 
 std::unique_ptr<AuthWalk> AuthChain::make_walk(AuthWalk::Plan plan) {
@@ -80,7 +80,7 @@ void AuthChain::go_on(Client client) {
     if (!answer) {
       if (!client.tried) question_of_[client.asker] = id;
       oldest_since_ = std::min(oldest_since_, client.since);
-      waiting_.emplace(id, std::move(client));
+      if (waiting_.emplace(id, std::move(client)).first->second.abandoned) refuse_if_queued(id);
       return;
     }
     client.walk->take(*std::move(answer));
@@ -104,7 +104,7 @@ void AuthChain::backend_answered(AuthQuestionId id, const AuthAnswer& answer, No
 void AuthChain::take_answers() {
   // A built-in source may respond for one client while it is being queried for another.
   if (std::exchange(takes_answers_, true)) return;
-  while (!context_.answers.empty() || password_checks_.refuse_next()) {
+  while (!context_.answers.empty() || password_checks_.report_skipped()) {
     if (context_.answers.empty()) continue;
     auto [id, answer] = std::move(context_.answers.front());
     context_.answers.pop_front();
@@ -127,6 +127,23 @@ void AuthChain::withdraw(const Asker& asker) {
   if (found == question_of_.end()) return;
   const AuthQuestionId id = found->second;
   take_waiting(id).walk->source()->cancel(id);
+}
+
+void AuthChain::abandon(const Asker& asker, Now now) {
+  context_.now = now;
+  const auto found = question_of_.find(asker);
+  if (found == question_of_.end()) return;
+  waiting_.at(found->second).abandoned = true;
+  refuse_if_queued(found->second);
+}
+
+void AuthChain::refuse_if_queued(AuthQuestionId id) {
+  AuthSource& source = *waiting_.at(id).walk->source();
+  if (!source.abandon(id)) return;
+  const Asker asker = take_waiting(id).asker;
+  source.cancel(id);
+  decided_(asker, {.reason = mqtt::ReasonCode::server_busy,
+                   .why = "the client closed the connection while its login was queued"});
 }
 
 void AuthChain::forget(const broker::Forgetting& what, Now now) {
@@ -154,6 +171,12 @@ void AuthChain::tick(Now now) {
   context_.now = now;
   for_each_gate([](BackendGate& gate) { gate.tick(); });
   take_answers();
+  give_up_late(now);
+  password_checks_.tick();
+  take_answers();
+}
+
+void AuthChain::give_up_late(Now now) {
   const Duration limit = context_.config.auth_timeout;
   // Scanning all clients of a storm takes a millisecond.
   if (oldest_since_ > now.mono - limit) return;

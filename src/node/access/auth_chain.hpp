@@ -55,6 +55,9 @@ class AuthChain {
   /// Tests a client against the chain, or against its member `only`.
   void try_out(broker::AdmissionRequest request, std::string only, Now now, Tried tried);
   void withdraw(const Asker& asker);
+  /// The client has closed its side of the connection. It may still read a response, so it is refused only
+  /// where it would wait in a queue.
+  void abandon(const Asker& asker, Now now);
   /// Delivers an asynchronous result of a built-in source.
   void answered(AuthQuestionId id, AuthAnswer answer);
   /// Delivers an asynchronous result of a backend.
@@ -72,10 +75,13 @@ class AuthChain {
     std::unique_ptr<AuthWalk> walk;
     TimePoint since;
     Tried tried{};
+    bool abandoned = false;
   };
 
   std::unique_ptr<AuthWalk> make_walk(AuthWalk::Plan plan);
   void go_on(Client client);
+  void refuse_if_queued(AuthQuestionId id);
+  void give_up_late(Now now);
   void take_answers();
   Client take_waiting(AuthQuestionId id);
   /// Returns the clients whose requests were cancelled.
@@ -86,7 +92,7 @@ class AuthChain {
   GateContext context_;
   const Decided decided_;
   std::deque<AuthMember> members_;
-  PasswordChecks password_checks_{context_.config};
+  PasswordChecks password_checks_{context_.config, context_.secret, context_.now.mono};
   std::unique_ptr<BackendGate> hashes_;
   std::map<AuthQuestionId, Client> waiting_;
   std::map<Asker, AuthQuestionId> question_of_;

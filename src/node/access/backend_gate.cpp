@@ -73,6 +73,12 @@ void BackendGate::cancel(AuthQuestionId id) {
   if (!running_.contains(asker.mapped())) finish(asker.mapped(), {});
 }
 
+bool BackendGate::abandon(AuthQuestionId id) {
+  const auto asker = query_by_asker_.find(id);
+  if (asker == query_by_asker_.end()) return false;
+  return !running_.contains(asker->second) || backend_->abandon(asker->second);
+}
+
 void BackendGate::answered(AuthQuestionId query, const AuthAnswer& answer) {
   if (!running_.contains(query)) return;
   settle(query, answer);

@@ -51,6 +51,7 @@ class BackendGate final : public AuthSource {
 
   std::optional<AuthAnswer> ask(AuthQuestionId id, const AuthQuestion& question) override;
   void cancel(AuthQuestionId id) override;
+  bool abandon(AuthQuestionId id) override;
   /// Handles the backend's result. Does nothing if the query is not one of this gate's.
   void answered(AuthQuestionId query, const AuthAnswer& answer);
   /// Running queries are no longer cached or shared with new requests.

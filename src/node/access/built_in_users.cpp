@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/bytes.hpp"
 #include "sasl/same_secret.hpp"
 
 namespace meshmq::node {
@@ -47,6 +48,13 @@ std::vector<UserRow> stored_users(const Config& config, const AccessTables& tabl
   return users;
 }
 
+/// Changes with every change of these accounts.
+std::string identity_of(const std::vector<UserRow>& users) {
+  std::string identity;
+  for (const UserRow& user : users) ByteWriter(identity).bytes32(user.encode());
+  return identity;
+}
+
 }  // namespace
 
 std::optional<AuthAnswer> ConfiguredUsers::ask(AuthQuestionId, const AuthQuestion& question) {
@@ -78,10 +86,12 @@ std::optional<AuthAnswer> StoredUsers::ask(AuthQuestionId id, const AuthQuestion
   const auto start = [this, id, password = *question.password, hashes] {
     ports_.check_password(PasswordCheckId(id.value), password, hashes);
   };
-  chain_.password_checks().submit(id, question, start, [this, id] {
+  const auto skip = [this, id](PasswordChecks::Skipped why) {
+    if (why == PasswordChecks::Skipped::verified) return password_checked(PasswordCheckId(id.value), true);
     superusers_.erase(id);
     chain_.answered(id, AuthAnswer::busy());
-  });
+  };
+  chain_.password_checks().submit(id, question, identity_of(users), {start, skip});
   return std::nullopt;
 }
 

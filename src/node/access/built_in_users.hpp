@@ -29,6 +29,7 @@ class StoredUsers final : public AuthSource {
       : config_(config), tables_(tables), ports_(ports), chain_(chain) {}
   std::optional<AuthAnswer> ask(AuthQuestionId id, const AuthQuestion& question) override;
   void cancel(AuthQuestionId id) override;
+  bool abandon(AuthQuestionId id) override { return chain_.password_checks().abandon(id); }
   /// The result of ControlPorts::check_password().
   void password_checked(PasswordCheckId id, bool fits);
 

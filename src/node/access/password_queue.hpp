@@ -2,14 +2,16 @@
 // Schedules password checks when more arrive than can run at once.
 
 #include <cstddef>
-#include <deque>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/fair_slots.hpp"
+#include "base/time.hpp"
 #include "node/contract/ports.hpp"
 
 namespace meshmq::node {
@@ -25,9 +27,12 @@ class PasswordQueue {
     PasswordCheckId id;
     std::string from;  ///< share_of() the address
     std::string name;  ///< the name that the client claims
+    TimePoint since{};
   };
   void add(Job job);
-  std::optional<Job> next();
+  /// Jobs from before `cutoff` go last, the newest of them first. In a queue that is longer than its clients
+  /// wait, the oldest job always belongs to a client that is about to leave.
+  std::optional<Job> next(TimePoint cutoff = {});
   /// Drops the last job of the address with the most jobs, preferring the newcomer's on a tie. Returns
   /// nullopt if no job is waiting.
   std::optional<PasswordCheckId> drop_one(const std::string& newcomer);
@@ -42,17 +47,35 @@ class PasswordQueue {
   class Line {
    public:
     void add(Job job);
-    std::optional<Job> next();
+    std::optional<Job> next(TimePoint cutoff);
     std::optional<PasswordCheckId> drop_one(const std::string& newcomer);
     void remove(PasswordCheckId id);
-    std::size_t size() const { return size_; }
+    std::size_t size() const { return jobs_.size(); }
 
    private:
-    void took(const std::string& from);
-    std::map<std::string, std::deque<Job>> jobs_;
-    std::deque<std::string> turns_;  ///< the addresses that have jobs, each once
+    /// An address gets one turn per round, even if only its jobs are newer than the cutoff.
+    static constexpr std::size_t round_turns_max = 256;
+    /// A time, and a number that breaks ties.
+    using Position = std::pair<TimePoint, std::uint64_t>;
+    /// Addresses in the order of their turns.
+    using Turns = std::map<Position, std::string>;
+    struct Address {
+      std::set<Position> jobs;  ///< Job::since and Job::id
+      Position turn;
+    };
+
+    void move_to_back(const std::string& from);
+    Turns& turns_of(const std::string& from) { return served_.contains(from) ? next_round_ : this_round_; }
+    Job take(PasswordCheckId id);
+
+    std::map<PasswordCheckId, Job> jobs_;
+    std::map<std::string, Address> addresses_;  ///< those that have jobs
+    Turns this_round_;
+    Turns next_round_;
+    std::set<std::string> served_;  ///< in this round
+    Position last_turn_;
+    TimePoint cutoff_{};
     Shares shares_;
-    std::size_t size_ = 0;
   };
   static std::string key_of(std::string_view from, std::string_view name) {
     return std::string(from).append(1, '\0').append(name);

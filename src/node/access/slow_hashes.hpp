@@ -18,9 +18,9 @@ using AuthOffload = std::function<void(AuthQuestionId, std::function<AuthAnswer(
 /// name and password cost one bcrypt.
 class SlowHashes final : public AuthBackend {
  public:
-  using Refuse = std::function<void(AuthQuestionId)>;
-  SlowHashes(PasswordChecks& checks, AuthOffload offload, Refuse refuse)
-      : checks_(checks), offload_(std::move(offload)), refuse_(std::move(refuse)) {}
+  using Skip = std::function<void(AuthQuestionId, PasswordChecks::Skipped)>;
+  SlowHashes(PasswordChecks& checks, AuthOffload offload, Skip skip)
+      : checks_(checks), offload_(std::move(offload)), skip_(std::move(skip)) {}
 
   AuthTraits traits() const override {
     return {.name = "hashes",
@@ -32,12 +32,13 @@ class SlowHashes final : public AuthBackend {
     const auto compare = [fits = question.stored.fits, password = question.password.value_or("")] {
       return fits(password) ? AuthAnswer::allow() : AuthAnswer::unknown();
     };
-    checks_.submit(
-        id, question, [this, id, compare] { offload_(id, compare); }, [this, id] { refuse_(id); });
+    checks_.submit(id, question, question.stored.identity,
+                   {[this, id, compare] { offload_(id, compare); }, std::bind_front(skip_, id)});
     return std::nullopt;
   }
+  bool abandon(AuthQuestionId id) override { return checks_.abandon(id); }
   bool withdraw(AuthQuestionId id) override {
-    if (checks_.is_running(id)) return false;
+    if (!checks_.abandon(id)) return false;
     checks_.cancel(id);
     return true;
   }
@@ -45,7 +46,7 @@ class SlowHashes final : public AuthBackend {
  private:
   PasswordChecks& checks_;
   const AuthOffload offload_;
-  const Refuse refuse_;
+  const Skip skip_;
 };
 
 }  // namespace meshmq::node

@@ -28,6 +28,9 @@ class WorkerAccess final : public broker::AdmissionPort {
   void withdraw(broker::AdmissionToken token) override {
     worker_.ports.to_control(AdmitNoMore{worker_.self, token.value});
   }
+  void abandon(broker::AdmissionToken token) override {
+    worker_.ports.to_control(AdmitAbandoned{worker_.self, token.value});
+  }
   void flapping(broker::FlappingClient client) override {
     worker_.ports.to_control(ClientFlapping{std::move(client)});
   }

@@ -43,6 +43,11 @@ struct AuthCacheSettings {
   bool refresh_on_subscribe = false;                ///< acl_refresh_on_subscribe
 };
 
+struct LoginCacheSettings {
+  Duration ttl{};                     ///< auth.login_cache.ttl; 0: off
+  std::size_t entries_max = 100'000;  ///< auth.login_cache.max_entries
+};
+
 struct AccessSettings {
   enum class Lookup : std::uint8_t { both, username, client_id };
   Lookup lookup = Lookup::both;                 ///< auth.mnesia.lookup
@@ -156,6 +161,7 @@ struct Config {
   Duration auth_timeout = std::chrono::seconds(10);  ///< auth.timeout: per client
   std::uint32_t scram_iterations = 4096;             ///< auth.scram.iterations
   AuthCacheSettings auth_cache;
+  LoginCacheSettings login_cache;
   AccessSettings access;
 };
 

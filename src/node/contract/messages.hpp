@@ -174,6 +174,11 @@ struct AdmitNoMore {
   WorkerIndex worker;
   Token token = 0;
 };
+/// See broker::AdmissionPort::abandon().
+struct AdmitAbandoned {
+  WorkerIndex worker;
+  Token token = 0;
+};
 /// Answer to ReviewAccess.
 struct AccessReviewed {
   broker::AccessFindings findings;
@@ -291,15 +296,15 @@ struct ToControlIntegration {
 using ToControl =
     OneOf<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased, RetainRequest,
           DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
-          std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, ClientFlapping, AccessReviewed, SessionClaim,
-          SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported, SessionImported,
-          SessionRelay, SessionAdopted, SessionDescribed, SessionExpected, BoundClaim, BindingChecked,
-          FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped, SentAway, ClientsGone,
-          SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
-          SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
-          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver,
-          MovableSessions, QuotaUsed, SubscriberGone, SessionMeasured, FullBuffers, InvariantViolated,
-          ToControlIntegration, ToControlQueues, std::unique_ptr<CommandRequest>>;
+          std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, AdmitAbandoned, ClientFlapping,
+          AccessReviewed, SessionClaim, SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported,
+          SessionImported, SessionRelay, SessionAdopted, SessionDescribed, SessionExpected, BoundClaim,
+          BindingChecked, FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped, SentAway,
+          ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
+          WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
+          BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
+          HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone, SessionMeasured, FullBuffers,
+          InvariantViolated, ToControlIntegration, ToControlQueues, std::unique_ptr<CommandRequest>>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 

@@ -68,7 +68,8 @@ class DynamicSecurity::Backend final : public AuthBackend {
     }
     // The 101 iterations of mosquitto 2.0 are not worth the round trip to another thread.
     const bool slow = !client->password_hash.starts_with("$7$101$");
-    return AuthAnswer::check({std::bind_front(sasl::password_fits, client->password_hash), slow});
+    return AuthAnswer::check(
+        {std::bind_front(sasl::password_fits, client->password_hash), slow, client->password_hash});
   }
 
   DynamicSecurity& owner_;

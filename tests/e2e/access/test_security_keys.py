@@ -43,6 +43,7 @@ NO_EFFECT_ON_RIGHTS = [
     # Sizes of pools, queues and caches: the same questions get the same answers.
     "auth.{max_pending,http.pool_size,*.pool}",
     "acl_cache_max_size",
+    "auth.login_cache.{ttl,max_entries}",
     # When a silent backend counts as failed. What follows is decided by `on_error`, which has rows.
     "auth.{timeout,http.timeout,http.connect_timeout,ldap.timeout,*.query_timeout}",
     # The choice among members of a replica set, which hold the same documents.

@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/bytes.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/placeholders.hpp"
 #include "topic/shared_filter.hpp"
@@ -37,6 +38,13 @@ void add_verdicts(Admission& admission, Admission answer) {
   admission.rights = std::move(rights);
 }
 
+bool contains_publish(std::string_view packets) {
+  for (ByteReader r(packets); r.ok() && !r.at_end(); (void)r.bytes(r.varint())) {
+    if (static_cast<mqtt::PacketType>(r.u8() >> 4) == mqtt::PacketType::publish) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect& packet,
@@ -65,7 +73,15 @@ const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect
   }
   ask(channel, std::move(request));
   world_.sender.pause(channel, PauseReason::connect);
+  if (!packet.authentication_method) world_.output.read_ahead(channel.conn);
   return nullptr;
+}
+
+void Authenticating::input_ended(ConnId conn, std::string_view unread) {
+  const Channel* channel = world_.channels.find(conn);
+  if (channel == nullptr || !channel->auth || channel->auth->exchange.value == 0) return;
+  // A device may send CONNECT and PUBLISH, and close without waiting for CONNACK.
+  if (!contains_publish(unread)) world_.node.admissions.abandon(channel->auth->exchange);
 }
 
 AdmissionRequest Authenticating::request_of(const Channel& channel, const mqtt::Connect& packet,

@@ -36,6 +36,8 @@ class Authenticating {
   /// Counts and logs a refusal.
   void refused(const Channel& channel, std::string_view client_id, std::string_view username,
                const Admission& admission);
+  /// See Broker::input_ended().
+  void input_ended(ConnId conn, std::string_view unread);
 
  private:
   AdmissionRequest request_of(const Channel& channel, const mqtt::Connect& packet,

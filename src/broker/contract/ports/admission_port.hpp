@@ -18,6 +18,8 @@ class AdmissionPort {
   virtual void ask_more(AdmissionToken token, std::string data) = 0;
   /// The client has disconnected: no response is needed.
   virtual void withdraw(AdmissionToken token) = 0;
+  /// The client has closed its side of the connection. A response follows, but is not worth queuing for.
+  virtual void abandon(AdmissionToken) {}
   /// A client reconnects more often than flapping_detect_policy allows.
   virtual void flapping(FlappingClient client) = 0;
   /// Answered by Publishing::settled(), if there is a token.
