@@ -81,6 +81,13 @@ export const zhFindings: Record<string, string> = {
     "使用相同客户端 ID 的连接不断互相顶替：{clients}",
   "Give each device its own client ID. `meshmq_ctl clients history <ClientId>` shows their addresses.":
     "请为每台设备分配独立的客户端 ID。`meshmq_ctl clients history <ClientId>` 可显示其地址。",
+  "hashing passwords has taken {share}% of the node's CPU time": "密码哈希占用了节点 {share}% 的 CPU 时间",
+  "If devices reconnect often, set auth.login_cache.ttl, for example to 1h.":
+    "如果设备频繁重连，请设置 auth.login_cache.ttl（例如 1h）。",
+  "{count} accounts have a fast password hash, which protects only long random passwords":
+    "{count} 个账户使用快速密码哈希，它只能保护较长的随机密码",
+  "With auth.mnesia.password_hash = argon2id, run `meshmq_ctl user import <File> background overwrite`.":
+    "请在 auth.mnesia.password_hash = argon2id 时运行 `meshmq_ctl user import <File> background overwrite`。",
   "messages are queued behind a full in-flight window: {clients}": "飞行窗口已满，消息正在排队：{clients}",
   "If the consumer is distant rather than busy, raise zone.*.max_inflight, for example to 1000, and reconnect it.":
     "如果原因是网络延迟而非消费者繁忙，请提高 zone.*.max_inflight（例如 1000）并让其重连。",

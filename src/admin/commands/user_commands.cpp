@@ -30,6 +30,8 @@ constexpr UsageLine user_usage[] = {
     {"user update <Username> <NewPassword>", "Update username auth rule"},
     {"user del <Username>", "Delete username auth rule"},
     {"user import <File> [hash] [overwrite]", "Import usernames from a .csv or .json file on the node"},
+    {"user import <File> background [overwrite]", "Import usernames with strong hashes, in the background"},
+    {"user import-status", "Show the progress of the background import on this node"},
     {"user superuser <Username> on|off", "Grant or revoke superuser status, which bypasses the ACL"},
     {"user list superusers", "List the usernames that are superusers"},
 };
@@ -39,6 +41,9 @@ constexpr UsageLine clientid_usage[] = {
     {"clientid update <ClientId> <NewPassword>", "Update clientid auth rule"},
     {"clientid del <ClientId>", "Delete clientid auth rule"},
     {"clientid import <File> [hash] [overwrite]", "Import client IDs from a .csv or .json file on the node"},
+    {"clientid import <File> background [overwrite]",
+     "Import client IDs with strong hashes, in the background"},
+    {"clientid import-status", "Show the progress of the background import on this node"},
     {"clientid superuser <ClientId> on|off", "Grant or revoke superuser status, which bypasses the ACL"},
     {"clientid list superusers", "List the client IDs that are superusers"},
 };
@@ -84,16 +89,38 @@ void import_users_at(Context& context, const std::string& path, const UserImport
       });
 }
 
-/// `import <File> [hash] [overwrite]`
+void show_import_status(const Context& context, const Call& call) {
+  const auto last = context.background_import.value_or(ImportProgress{.running = false});
+  const std::string state = last.running ? "running" : context.background_import ? "finished" : "none";
+  call.answer(
+      context.background_import ? fmt::format("{}: {} of {} passwords hashed, {} users stored\n", state,
+                                              last.hashed, last.total, last.stored)
+                                : "No background import has run since this node started\n",
+      Json::object(
+          {{"state", state}, {"total", last.total}, {"hashed", last.hashed}, {"stored", last.stored}}));
+}
+
+void answer_started_import(const Call& call, const UserImportReport& report) {
+  call.answer(
+      fmt::format("{} pending, {} skipped because they exist\nThe users are stored once their passwords "
+                  "are hashed, unless this node stops first; see `user import-status`\n",
+                  report.pending, report.skipped),
+      Json::object({{"pending", report.pending}, {"skipped", report.skipped}}));
+}
+
+/// `import <File> [hash|background] [overwrite]`
 bool import_user_file(Context& context, const Call& call, SubjectKind kind) {
   UserImport how{.kind = kind};
   for (const std::string& word : std::span(call.words).subspan(2)) {
-    if (word != "hash" && word != "overwrite")
+    if (word != "hash" && word != "overwrite" && word != "background")
       return call.reject_argument("the options after <File> must be hash or overwrite");
-    (word == "hash" ? how.hashed : how.overwrite) = true;
+    (word == "hash" ? how.hashed : word == "background" ? how.background : how.overwrite) = true;
   }
-  const auto done = [call](const Result<UserImportReport>& report) {
+  if (how.hashed && how.background)
+    return call.reject_argument("background is for plain-text passwords, and cannot be combined with hash");
+  const auto done = [call, how](const Result<UserImportReport>& report) {
     if (!report) return call.refuse("Error: no users were imported: " + report.error().message);
+    if (how.background) return answer_started_import(call, *report);
     call.answer(
         fmt::format("{} added, {} replaced, {} skipped because they exist\n{}{}", report->added,
                     report->replaced, report->skipped, report->remark, report->remark.empty() ? "" : "\n"),
@@ -115,6 +142,8 @@ bool run_users(Context& context, const Call& call, SubjectKind kind) {
     change_user(context, call, kind, {.superuser = call.words[2] == "on"});
   } else if (call.words.size() > 1 && call.words[0] == "import") {
     return import_user_file(context, call, kind);
+  } else if (call.is("import-status", 0)) {
+    show_import_status(context, call);
   } else if (call.is("del", 1)) {
     // Deleting is idempotent, as in EMQ X, but a mistyped name must not look like a revoked login.
     const bool existed = remove_user(context, {kind, call.words[1]}, call.now);
@@ -195,8 +224,8 @@ constexpr SecretArguments user_secrets[] = {{SecretArguments::Kind::hidden, "add
                                             {SecretArguments::Kind::hidden, "update", 3}};
 constexpr SecretArguments sasl_secrets[] = {{SecretArguments::Kind::hidden, "scram", 4}};
 constexpr Command user_rows[] = {
-    {"user", user_usage, run_user, user_secrets, "list"},
-    {"clientid", clientid_usage, run_clientid, user_secrets, "list"},
+    {"user", user_usage, run_user, user_secrets, "list,import-status"},
+    {"clientid", clientid_usage, run_clientid, user_secrets, "list,import-status"},
     {"sasl", sasl_usage, run_sasl, sasl_secrets, "scram list,scram lookup"},
 };
 

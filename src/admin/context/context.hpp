@@ -17,6 +17,7 @@
 #include "admin/context/configuration.hpp"
 #include "admin/context/effect.hpp"
 #include "admin/context/host.hpp"
+#include "admin/context/import_progress.hpp"
 #include "admin/context/sso_counters.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
@@ -139,6 +140,8 @@ class Context {
   exhook::Status hook_servers{};
   /// Set once single sign-on has been enabled.
   std::optional<SsoCounters> sso_logins{};
+  /// The last one on this node.
+  std::optional<ImportProgress> background_import{};
 
   /// nullptr if not set.
   Configuration* configuration = nullptr;

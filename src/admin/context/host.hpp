@@ -97,6 +97,8 @@ class Host {
   virtual void offload_response(std::function<void()> work, std::function<void()> done) {
     offload(std::move(work), std::move(done));
   }
+  /// The share of offload() and password checks in the CPU time of the process so far, from 0 to 1.
+  virtual double hashing_share() const { return 0; }
   /// Connects to the destination and writes nothing. `done` is called once, on the control thread.
   /// `statement`: SQL that the destination also checks, unless it is empty.
   virtual void test_resource(const rule::Resource&, const std::string& /*statement*/,

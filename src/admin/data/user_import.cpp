@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
+#include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "admin/context/bulk.hpp"
@@ -112,12 +114,17 @@ Result<ImportedUsers> users_of_json(const FileSource& file, const UserImport& ho
   return users;
 }
 
-void hash_passwords(ImportedUsers& users, const sasl::PasswordHashing& hashing, const std::string& seed) {
+void hash_passwords(std::span<ImportedUser> users, const sasl::PasswordHashing& hashing,
+                    const std::string& seed) {
   std::size_t number = 0;
   for (ImportedUser& user : users) {
     const std::string salt = sasl::hash(sasl::Digest::sha256, seed + std::to_string(++number));
     user.secret = sasl::hash_password(hashing, user.secret, salt.substr(0, sasl::salt_bytes));
   }
+}
+
+std::size_t fingerprint_of(const std::optional<node::UserRow>& row) {
+  return row ? std::hash<std::string>()(row->encode()) : 0;
 }
 
 /// Drops the users that must stay as they are, hashes the passwords of the others, and writes them.
@@ -142,42 +149,76 @@ class UserStoring : public std::enable_shared_from_this<UserStoring> {
 
  private:
   void select(const ImportedUser& user) {
-    if (how_.overwrite || !access_.tables().user({how_.kind, user.name})) return users_.push_back(user);
-    ++report_.skipped;
+    const auto known = access_.tables().user({how_.kind, user.name});
+    if (known && !how_.overwrite) {
+      ++report_.skipped;
+      return;
+    }
+    users_.push_back(user);
+    if (how_.background) expected_rows_[user.name] = fingerprint_of(known);
   }
 
   void hash() {
     if (how_.hashed) return write_all();
-    sasl::PasswordHashing hashing = access_.config().password_hashing;
     const std::size_t threshold = access_.config().access.bulk_threshold;
-    if (hashing.scheme == "argon2id" && users_.size() > threshold) {
-      hashing.scheme = "sha256";
+    if (how_.background) {
+      context_.background_import->total = users_.size();
+      done_(UserImportReport{.skipped = report_.skipped, .pending = users_.size()});
+    } else if (hashing_.scheme == "argon2id" && users_.size() > threshold) {
+      hashing_.scheme = "sha256";
       report_.remark = fmt::format(
           "{} passwords are more than auth.mnesia.bulk_threshold ({}), and were stored as salted SHA-256 "
           "instead of Argon2id",
           users_.size(), threshold);
     }
-    context_.host.offload([this, hashing, seed = access_.salt()] { hash_passwords(users_, hashing, seed); },
-                          [self = shared_from_this()] { self->write_all(); });
+    hash_from(0);
+  }
+
+  /// Logins use the same threads, so each task takes about as long as one of theirs.
+  void hash_from(std::size_t first) {
+    constexpr std::size_t fast_hashes_per_task = 2000;
+    if (how_.background) context_.background_import->hashed = first;
+    if (first == users_.size()) return write_all();
+    const std::size_t count =
+        hashing_.scheme == "argon2id" ? 1 : std::min(fast_hashes_per_task, users_.size() - first);
+    const auto start = [this, self = shared_from_this(), first, count] {
+      context_.host.offload(
+          std::bind_front(hash_passwords, std::span(users_).subspan(first, count), hashing_, access_.salt()),
+          [self, next = first + count] { self->hash_from(next); });
+    };
+    how_.background ? access_.chain().password_checks().after_logins(start) : start();
   }
 
   void write_all() {
     run_writes(context_, "user import",
                writing_each(cursor_over(std::move(users_)), std::bind_front(&UserStoring::write, this)),
-               [self = shared_from_this()] { self->done_(self->report_); });
+               [self = shared_from_this()] { self->finish(); });
+  }
+
+  void finish() {
+    if (!how_.background) return done_(report_);
+    context_.background_import->running = false;
+    context_.background_import->stored = report_.added + report_.replaced;
+    context_.log.info("The user import has finished: {} added, {} replaced, {} skipped", report_.added,
+                      report_.replaced, report_.skipped);
   }
 
   std::size_t write(const ImportedUser& user, Now now) {
     const node::Subject subject{how_.kind, user.name};
     const auto known = access_.tables().user(subject);
-    ++(!known ? report_.added : how_.overwrite ? report_.replaced : report_.skipped);
-    if (known && !how_.overwrite) return 0;
+    // A background import must not undo a deletion or a password change that was made after its command.
+    const bool changed = how_.background && expected_rows_.at(user.name) != fingerprint_of(known);
+    const bool skips = changed || (known && !how_.overwrite);
+    ++(skips ? report_.skipped : known ? report_.replaced : report_.added);
+    if (skips) return 0;
     access_.tables().put_user(subject,
                               {.created_at = known ? known->created_at : started_,
                                .hash = user.secret,
                                .superuser = user.superuser,
                                .from_bootstrap = how_.bootstrap},
                               now);
+    // The file may name a user twice.
+    if (how_.background) expected_rows_[user.name] = fingerprint_of(access_.tables().user(subject));
     return user.name.size() + user.secret.size();
   }
 
@@ -186,7 +227,9 @@ class UserStoring : public std::enable_shared_from_this<UserStoring> {
   const UserImport how_;
   const WallMillis started_;
   const UsersImported done_;
+  sasl::PasswordHashing hashing_ = access_.config().password_hashing;
   ImportedUsers users_;
+  std::map<std::string, std::size_t> expected_rows_;  ///< fingerprints, for a background import
   UserImportReport report_;
 };
 
@@ -217,6 +260,11 @@ Result<std::vector<ImportedUser>> read_users(std::string_view bytes, const UserI
 
 void store_users(Context& context, std::vector<ImportedUser> users, const UserImport& how, Now now,
                  UsersImported done) {
+  if (how.background) {
+    if (context.background_import && context.background_import->running)
+      return done(fail(Errc::invalid_argument, "another background import is running on this node"));
+    context.background_import.emplace();
+  }
   std::make_shared<UserStoring>(context, how, now, std::move(done))->start(std::move(users));
 }
 

@@ -23,6 +23,8 @@ struct UserImport {
   std::string scheme{};  ///< of those hashes, as in auth.mnesia.import_hash
   bool overwrite = false;
   bool bootstrap = false;  ///< see node::UserRow::from_bootstrap
+  /// Reports before hashing, ignores auth.mnesia.bulk_threshold, and lets logins go first.
+  bool background = false;
 };
 
 struct ImportedUser {
@@ -36,6 +38,7 @@ struct UserImportReport {
   std::size_t replaced = 0;
   std::size_t skipped = 0;  ///< users that exist
   std::string remark{};     ///< not empty if auth.mnesia.bulk_threshold has applied
+  std::size_t pending = 0;  ///< users that a background import has yet to store
 };
 using UsersImported = std::function<void(const Result<UserImportReport>&)>;
 
@@ -43,7 +46,7 @@ using UsersImported = std::function<void(const Result<UserImportReport>&)>;
 Result<std::string> load_user_file(const FileSource& file, std::size_t bytes_max);
 /// Errors name the line or the entry, and never repeat a password.
 Result<std::vector<ImportedUser>> read_users(std::string_view bytes, const UserImport& how);
-/// Hashes on another thread. Cannot fail.
+/// Hashes on another thread. Fails only for a second background import.
 void store_users(Context& context, std::vector<ImportedUser> users, const UserImport& how, Now now,
                  UsersImported done);
 /// Both steps. A file with an error changes nothing. An empty `how.scheme` means auth.mnesia.import_hash.

@@ -7,6 +7,7 @@
 
 #include "admin/context/accounts.hpp"
 #include "admin/context/diagnostics.hpp"
+#include "admin/monitor/password_findings.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/access/access_reviews.hpp"
 
@@ -188,9 +189,15 @@ Findings access_findings(Context& context) {
 }
 
 void find_on_this_node(Context& context, Now now, const std::function<void(const Findings&)>& done) {
-  const auto collect = [&context, done](std::vector<node::QueryReply> replies) {
-    const auto report = [&context, done, replies = std::move(replies)] {
-      done(all_findings(context, replies));
+  const auto collect = [&context, done, now](std::vector<node::QueryReply> replies) {
+    const auto report = [&context, done, now, replies = std::move(replies)] {
+      std::uint64_t connections = 0;
+      for (const node::QueryReply& reply : replies) connections += reply.stats.connections;
+      find_password_problems(context, connections, now, [&context, done, replies](const Findings& more) {
+        Findings found = all_findings(context, replies);
+        found.insert(found.end(), more.begin(), more.end());
+        done(found);
+      });
     };
     if (context.diagnostics == nullptr) return report();
     context.diagnostics->check_files(

@@ -73,6 +73,7 @@ class ProcessHost final : public admin::Host {
   void offload(std::function<void()> work, std::function<void()> done) override {
     pool_.run(std::move(work), std::move(done));
   }
+  double hashing_share() const override { return pool_.cpu_share(); }
   void offload_response(std::function<void()> work, std::function<void()> done) override {
     management_->responses().run(std::move(work), std::move(done));
   }

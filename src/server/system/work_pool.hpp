@@ -27,6 +27,7 @@ class WorkPool {
       boost::asio::post(io_, std::move(done));
     });
   }
+  double cpu_share() { return pool_.cpu_share(); }
   /// Stops the threads; work that has not begun is dropped.
   void stop() { pool_.stop(); }
 
