@@ -42,7 +42,9 @@ if(NOT MESHMQ_SANITIZE)
                                            ${CMAKE_BINARY_DIR}/bin)
   meshmq_test(NAME bench.devices COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/devices.py --bin
                                          ${CMAKE_BINARY_DIR}/bin --no-peers --scale 0.01 --seconds 0.5)
-  set_tests_properties(bench.workloads bench.devices PROPERTIES LABELS e2e TIMEOUT 300)
+  meshmq_test(NAME bench.secure COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/secure.py --bin
+                                        ${CMAKE_BINARY_DIR}/bin --devices 10 --fleet 20 --rounds 1 --only MeshMQ)
+  set_tests_properties(bench.workloads bench.devices bench.secure PROPERTIES LABELS e2e TIMEOUT 300)
 endif()
 
 add_executable(bare_relay EXCLUDE_FROM_ALL peers/bare_relay.cpp)
