@@ -14,7 +14,8 @@ AuthBackends::AuthBackends(boost::asio::io_context& io, ControlShell& shell, Wor
     : io_(io), shell_(shell), access_(control.access()), dynsec_(control.dynsec()), log_(log) {
   access_.chain().set_offload([this, &pool](node::AuthQuestionId id, std::function<node::AuthAnswer()> work) {
     const auto said = std::make_shared<node::AuthAnswer>();
-    pool.run([said, work = std::move(work)] { *said = work(); }, [this, said, id] { answer(id, *said); });
+    pool.run_check([said, work = std::move(work)] { *said = work(); },
+                   [this, said, id] { answer(id, *said); });
   });
 }
 

@@ -115,7 +115,7 @@ void ControlShell::settings_changed() {
 void ControlShell::check_password(node::PasswordCheckId id, std::string password,
                                   std::vector<std::string> hashes) {
   const auto fits = std::make_shared<bool>(false);
-  pool_.run(
+  pool_.run_check(
       [fits, password = std::move(password), hashes = std::move(hashes)] {
         *fits = std::any_of(hashes.begin(), hashes.end(),
                             [&](const std::string& hash) { return sasl::password_fits(hash, password); });

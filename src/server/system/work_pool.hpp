@@ -4,8 +4,11 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <cstddef>
+#include <functional>
 #include <utility>
+#include <vector>
 
+#include "net/io/mailbox.hpp"
 #include "net/io/thread_priority.hpp"
 #include "server/system/task_threads.hpp"
 
@@ -27,12 +30,31 @@ class WorkPool {
       boost::asio::post(io_, std::move(done));
     });
   }
+  /// Like run(), but `done` may also be called earlier, by finish_checks().
+  template <class Work>
+  void run_check(Work work, std::function<void()> done) {
+    auto check = [this, work = std::move(work), done = std::move(done)]() mutable {
+      work();
+      checked_.put(std::move(done));
+    };
+    run(std::move(check), [this] { finish_checks(); });
+  }
+  /// Each finished password check starts the next, so a long step of the control thread must call this to keep
+  /// the threads busy. Returns whether there were any.
+  bool finish_checks() {
+    if (!checked_.waiting()) return false;
+    std::vector<std::function<void()>> finished;
+    checked_.take(finished);
+    for (const auto& done : finished) done();
+    return true;
+  }
   double cpu_share() { return pool_.cpu_share(); }
   /// Stops the threads; work that has not begun is dropped.
   void stop() { pool_.stop(); }
 
  private:
   boost::asio::io_context& io_;
+  net::Mailbox<std::function<void()>> checked_;
   TaskThreads pool_;
 };
 

@@ -478,11 +478,12 @@ admin::Author NodeProcess::Impl::author_of(const SettingChange& change) const {
 // ---------------------------------------------------------------- running
 
 void NodeProcess::Impl::handle(std::vector<node::ToControl>& batch) {
-  const Now now = net::read_clock();
+  Now now = net::read_clock();
   shell_.routine([&](node::Control& control) {
     for (node::ToControl& message : batch) {
       if (!holds_alternative<std::unique_ptr<node::QueryReply>>(message)) ticker_.note_activity();
       control.handle(std::move(message), now);
+      if (pool_.finish_checks()) now = net::read_clock();
     }
   });
 }

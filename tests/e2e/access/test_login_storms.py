@@ -5,13 +5,14 @@ import pathlib
 import signal
 import socket
 import ssl
+import tempfile
 import time
 
 from harness import PATIENCE, SceneTest, eventually, eventually_equal, main
 from mqtt_client import Client
 from pki import Authority
 from scram import Scram
-from support import dynsec
+from support import database_servers, dynsec
 from support.findings import cure
 from support.key_rows import BAD_PASSWORD, DENIED, OK
 from websocket import WebSocket
@@ -20,6 +21,8 @@ BUSY = 0x89
 BASE = {"allow_anonymous": "false", "node.workers": 1, "auth.timeout": "2m"}
 SLOW_HASH = {"auth.argon2.iterations": 100}
 TLS, WS = "listener.ssl.external", "listener.ws.external"
+# Of the password `U*U`, from the test vectors of crypt_blowfish.
+BCRYPT = "$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW"
 UNVERIFIED = ssl._create_unverified_context()
 
 
@@ -170,6 +173,22 @@ class LoginCache(WithAnn):
         self.assertEqual([connack(node, "eve", word) for word in ("pw", "new")], [DENIED, OK])
         admin.do("disableClient", username="eve")
         self.assertEqual(connack(node, "eve", "new"), DENIED)
+
+    def test_bcrypt_from_a_database(self):
+        host = self.scene.host()
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        redis = database_servers.Redis(host, Authority(directory / "ca"))
+        redis.start()
+        self.addCleanup(redis.stop)
+        keys = redis.keys | {"server": f"127.0.0.1:{redis.port}", "password_hash": "bcrypt"}
+        settings = {f"auth.redis.{key}": value for key, value in keys.items()}
+        node = self.scene.node(host, settings=BASE | settings | {"auth.cache.ttl": 0, "auth.login_cache.ttl": "1h"})
+        node.start()
+        redis.cli("HSET", "mqtt_user:eve", "password", BCRYPT)
+        self.assertEqual([connack(node, "eve", word) for word in ("U*U", "U*U", "no")], [OK, OK, DENIED])
+        self.assertEqual(node.metric("passwords.cache.hits"), 1)
+        redis.cli("HSET", "mqtt_user:eve", "password", BCRYPT.replace("E5YP", "E5YQ"))
+        self.assertEqual(connack(node, "eve", "U*U"), DENIED)
 
     def test_doctor_suggests_it(self):
         node = self.node({"auth.argon2.iterations": 15})
