@@ -88,7 +88,7 @@ class PasswordChecks {
   std::deque<Action> background_;
   VerifiedLogins for_retries_;
   VerifiedLogins cache_;
-  Duration check_time_{};      ///< of the last check
+  Duration check_time_{};      ///< a moving average
   Duration client_timeout_{};  ///< after which a client last left during its check
   TimePoint client_timeout_expires_{};
   PasswordCounters counters_;
