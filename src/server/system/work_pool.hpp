@@ -39,7 +39,7 @@ class WorkPool {
     };
     run(std::move(check), [this] { finish_checks(); });
   }
-  /// Each finished password check starts the next, so a long step of the control thread must call this to keep
+  /// Each finished password check starts the next, so a long step of the control thread calls this to keep
   /// the threads busy. Returns whether there were any.
   bool finish_checks() {
     if (!checked_.waiting()) return false;
