@@ -40,6 +40,16 @@ inline constexpr CoverageMark old_hint_kept{"an unsent hint outlasts cluster.for
 inline constexpr CoverageMark hints_await_new_owner{"hints are kept for a failover to an unreachable node"};
 inline constexpr CoverageMark hints_outlast_autoclean{"hints are kept for an autocleaned node"};
 inline constexpr CoverageMark hints_handed_over{"a departing node hands its hints over"};
+inline constexpr CoverageMark bystander_spared{"a node without matching routes is left out of a replay"};
+inline constexpr CoverageMark replay_joined_late{"a node joins a replay because of new routes"};
+inline constexpr CoverageMark replay_repeated_for_move{
+    "a replay is repeated for sessions that have outrun it"};
+inline constexpr CoverageMark supplied_routes_spare_hint{
+    "a stopped member's routes from a peer make a hint unnecessary"};
+inline constexpr CoverageMark move_remembered{"a session remembers its former owners beyond the usual time"};
+inline constexpr CoverageMark residence_awaits_barrier{
+    "a message that may predate a session's routes is not noted"};
+inline constexpr CoverageMark residence_ignores_qos0{"a QoS 0 message is not noted for later ones"};
 inline constexpr CoverageMark hint_follows_session{"a hint reaches a session that has left its node"};
 inline constexpr CoverageMark resident_skips_replay{
     "a session skips the replay of what its node got on the link"};
@@ -50,6 +60,7 @@ inline constexpr CoverageMark held_messages_merged{"a session merges the buffers
 inline constexpr CoverageMark ids_kept_for_former_member{"message IDs are kept for a former member"};
 
 // --- shared groups
+inline constexpr CoverageMark drain_awaits_pick{"a departure waits until a message for a group is confirmed"};
 inline constexpr CoverageMark group_hint_stored{"a hint is stored for a group on an unreachable node"};
 inline constexpr CoverageMark group_hint_exceeds_limit{
     "a group's hint passes the limit before a failure is known"};
@@ -61,6 +72,8 @@ inline constexpr CoverageMark group_awaits_empty_node{
 inline constexpr CoverageMark stop_awaits_group_hints{"a stop waits until the hints of groups are committed"};
 
 // --- moves
+inline constexpr CoverageMark backlog_abandoned{"a stop cancels a copy that cannot finish in time"};
+inline constexpr CoverageMark backlog_refused{"a node refuses a backlog for lack of disk space"};
 inline constexpr CoverageMark cutover_by_ids{"a moved session is cut over at message IDs, not at a time"};
 inline constexpr CoverageMark zone_kept{"a session keeps its zone through a move"};
 inline constexpr CoverageMark relayed_copy_recognized{"a session gets a message both relayed and directly"};
@@ -82,6 +95,10 @@ inline constexpr CoverageMark stop_awaits_flush{"a stopping node keeps routes un
 inline constexpr CoverageMark move_awaits_budget{"a move waits for room in its link's byte budget"};
 
 // --- replicas and failover
+inline constexpr CoverageMark intact_routes_trusted{
+    "the routes of a node that awaits its failover are trusted"};
+inline constexpr CoverageMark failover_deferred{"a stopped node's lanes wait for its return"};
+inline constexpr CoverageMark judgement_postponed{"a due message waits until its node can judge its peers"};
 inline constexpr CoverageMark start_awaits_promotion{
     "a node waits for its failover beyond cluster.start_wait"};
 inline constexpr CoverageMark restored_sessions_discarded{"a returning node discards what has failed over"};

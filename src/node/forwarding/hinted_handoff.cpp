@@ -63,7 +63,8 @@ void HintedHandoff::peer_up(const PeerUp& up, Now now) {
 }
 
 void HintedHandoff::peer_gone(Slot slot) {
-  for (auto& [node, box] : outboxes_.all()) box.forget_recipients();
+  for (auto& [node, box] : outboxes_.all())
+    box.forget_recipient(slot, !has_link(node) || peers_.at(node).slot == slot);
   hint_replay_.peer_gone(slot);
   std::erase_if(peers_, [&](const auto& item) {
     if (item.second.slot != slot) return false;

@@ -136,8 +136,11 @@ Recipients* Outbox::find_recipients(const mqtt::Message& message) {
   return found == entries_.end() ? nullptr : &found->second.recipients;
 }
 
-void Outbox::forget_recipients() {
-  for (auto& [key, entry] : entries_) entry.recipients = {.this_node = entry.recipients.this_node};
+void Outbox::forget_recipient(cluster::Slot slot, bool is_target) {
+  for (auto& [key, entry] : entries_) {
+    entry.recipients.peers.erase(slot);
+    if (is_target) entry.recipients.target = false;
+  }
 }
 
 void Outbox::end_replay_before(std::uint64_t number, bool suspend) {

@@ -78,8 +78,8 @@ class Outbox {
   const Recipients& recipients(std::uint64_t number) const {
     return replay_[number - first_number_]->recipients;
   }
-  /// Forgets all recipients except this node. Call it when a link is dropped with its messages.
-  void forget_recipients();
+  /// Call it when the link in `slot` is dropped with its messages. `is_target`: it led to this outbox's node.
+  void forget_recipient(cluster::Slot slot, bool is_target);
   /// Ends the replay of the hints before `number`. With `suspend`, copies are kept for the node's own
   /// sessions, in case it returns after autoclean. They do not count in bytes().
   void end_replay_before(std::uint64_t number, bool suspend);
