@@ -53,6 +53,7 @@ meshmq_sim_test(race SEEDS 20 OPTIONS --race)
 meshmq_sim_test(restarts SEEDS 60 OPTIONS --restarts)
 meshmq_sim_test(combined SEEDS 1000 OPTIONS --combined --min-checked 80)
 meshmq_sim_test(combined FIXED 19609 OPTIONS --combined --without few_ids,small_budget)
+meshmq_sim_test(small_links FIXED 934 OPTIONS --combined --with small_links)
 meshmq_sim_test(late_import FIXED 1081 OPTIONS --combined)
 meshmq_sim_test(rare_failures FIXED 2837 4516 7147 8774 9314 11156 12280 13900 15208 15575 16207 19256 OPTIONS --combined)
 meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish,qos2,wills)
@@ -63,7 +64,7 @@ meshmq_sim_failure(missed_mark "MISSED MARK: none of 3 seeds .* failover of an o
                    --regression new_owner_without_row --skip-script --seeds 2 --max-seeds 3)
 # These scenarios depend on a race that only some seeds meet.
 meshmq_sim_test(stop_beside_paused_node SEEDS 200 OPTIONS --regression stop_beside_paused_node)
-meshmq_sim_test(slow_replay_at_failover SEEDS 100 OPTIONS --regression slow_replay_at_failover)
+meshmq_sim_test(slow_replay_at_failover SEEDS 400 OPTIONS --regression slow_replay_at_failover)
 meshmq_sim_test(last_disk_lost SEEDS 60 OPTIONS --regression last_disk_lost)
 meshmq_sim_test(power_loss_during_move SEEDS 60 OPTIONS --regression power_loss_during_move)
 meshmq_sim_test(crash_after_silent_move SEEDS 60 OPTIONS --regression crash_after_silent_move)
@@ -89,12 +90,3 @@ meshmq_sim_test(openings SEEDS 20 OPTIONS --openings FIXED 90)
 meshmq_sim_test(deletions SEEDS 20 OPTIONS --deletions)
 meshmq_sim_test(backends SEEDS 20 OPTIONS --backends)
 meshmq_sim_test(rights SEEDS 100 OPTIONS --rights)
-
-# Expected failures: known defects that reorder messages. Such a test fails once its seed passes or fails in another way.
-# If the defect is fixed, list the seed under FIXED. If only the random draws have changed, find a seed that still shows it.
-meshmq_sim_failure(known_slow_replay_123 ": 1 violations.* d0 receives 790 after 791 "
-                   --regression slow_replay_at_failover --seed 123)
-meshmq_sim_failure(known_slow_replay_182 ": 1 violations.* d0 receives 796 after 797 "
-                   --regression slow_replay_at_failover --seed 182)
-meshmq_sim_failure(known_small_links_934 ": 2 violations.* d3 receives 192 after 198 .* d3 receives 195 after 209"
-                   --combined --with small_links --seed 934)

@@ -16,6 +16,10 @@ namespace meshmq::node {
 
 namespace {
 
+/// The receiver merges buffers by time, and takes the fastest frame for the difference between the clocks. On
+/// an idle link, one delayed greeting would otherwise decide.
+constexpr unsigned clock_samples_per_link = 4;
+
 /// A message that the sender's previous process has delivered here already.
 [[gnu::cold]] void take_repeated(const Envelope& envelope, std::vector<Envelope>& received) {
   // It was routed anew, so it is also meant for the sessions that have moved here since.
@@ -268,6 +272,7 @@ void ForwardLinks::link_up(LinkId link, Slot slot, Now now) {
   out->dialing = false;
   out->connected = true;
   out->link = link;
+  out->clock_samples = clock_samples_per_link;
   out->transport_bytes = 0;
   outbound_by_link_[link] = out;
   send_frame(link, out->sender.link_up(now.wall));
@@ -449,6 +454,10 @@ void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<Handed
   for (auto& [slot, out] : outbound_) {
     out->pressure.observe(out->backlog(), config_.link_bytes_max, now.mono);
     if (out->peer_up) out->last_up = now.mono;
+    if (retention.any_durable && out->clock_samples != 0 && out->sender.ready()) {
+      --out->clock_samples;
+      tell(slot, {});
+    }
     const bool failed_over = !out->peer_up && std::ranges::count(retention.promoted, out->node) != 0;
     const auto is_late = [&](const auto& queued, bool) {
       return failed_over || queued.since + config_.forward_keep <= now.mono;

@@ -160,6 +160,7 @@ class ForwardLinks {
     TimePoint heard_at{};
     Duration pause{0};
     LinkPressure pressure{};
+    unsigned clock_samples = 0;  ///< empty messages that a new link has yet to send
 
     std::size_t backlog() const { return sender.queued_bytes() + transport_bytes; }
   };
