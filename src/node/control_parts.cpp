@@ -19,7 +19,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       store(ports, log, config.store_commit_delay),
       flush_barriers(config, ports, cluster, log),
       sessions(config, ports, cluster, flush_barriers, store, log),
-      events({config, ports, cluster, sessions.moves(), discovery, quarantine, alarms}),
+      events({config, ports, cluster, sessions.moves(), discovery, quarantine, alarms, recovery}),
       cluster(cluster_settings(config, incarnation), image, routes, sessions.moves(), tables, events, log,
               seed, now),
       alarms(config.name, config.alarms, log,
@@ -45,7 +45,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       evacuation(config, ports, cluster, sessions.moves(), log),
       discovery(config, ports, cluster, log, ~seed),
       copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions,
-             flush_barriers, alarms),
+             flush_barriers, recovery, alarms),
       surplus_limit(
           config,
           [this] {
@@ -87,6 +87,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   leave.hand_over_hints = clean_stop.hand_over_hints;
   leave.on_end = [this] { messages.delayed().resume(); };
   messages.delayed().is_expected_back = std::bind_front(&SessionReplication::may_start_later, &copies);
+  journal.hints_may_exist = [this] { return recovery.hints_may_exist(); };
   store_limit.replica_nodes = [this] { return copies.streams().chosen(); };
   succession.is_needed = [this] { return copies.any_durable(); };
   succession.has_room = [this](const std::string& node) { return copies.has_room(node); };

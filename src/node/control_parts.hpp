@@ -24,6 +24,7 @@
 #include "node/dynsec/dynamic_security.hpp"
 #include "node/eviction_alarm.hpp"
 #include "node/forwarding/first_meetings.hpp"
+#include "node/forwarding/recovery_reports.hpp"
 #include "node/integration/integration_part.hpp"
 #include "node/invariant_watch.hpp"
 #include "node/managed_parts.hpp"
@@ -70,11 +71,12 @@ struct ControlParts {
 
   /// In the order of the calls. Also used to dispatch the workers' messages.
   auto all() {
-    return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, surplus_limit,
-                    store_limit, integration, opening, access, dynsec, admissions, reviews, settings, watches,
-                    sessions, subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
-                    quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep, succession, leave, disk_fence, pause, queues, join_conflicts, invariants);
+    return std::tie(clean_stop, events, profiles, restoring, meetings, recovery, journal, copies,
+                    surplus_limit, store_limit, integration, opening, access, dynsec, admissions, reviews,
+                    settings, watches, sessions, subscribes, flush_barriers, calls, queries, wills,
+                    evacuation, discovery, disk, quarantine, submissions, messages, operator_writes, quotas,
+                    evictions, peer_alarms, upkeep, succession, leave, disk_fence, pause, queues,
+                    join_conflicts, invariants);
   }
 
   ManagedParts managed() {
@@ -107,6 +109,7 @@ struct ControlParts {
   Quarantine quarantine;
   MemoryGuard memory;
   Submissions submissions{ports};
+  RecoveryReports recovery{cluster};
 
   // --- features
   RetainedAndDelayed messages;

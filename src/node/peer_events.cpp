@@ -1,6 +1,5 @@
 #include "node/peer_events.hpp"
 #include <algorithm>
-#include "node/contract/absent_nodes.hpp"
 
 namespace meshmq::node {
 
@@ -27,7 +26,7 @@ void PeerEvents::write_rows(Now) {
              !cluster.has_feature(item.first, feature);
     });
   };
-  const MembersChanged now{cluster.membership().alone(), complete, absent_nodes_may_resend(cluster),
+  const MembersChanged now{cluster.membership().alone(), complete, node_.recovery.hints_may_exist(),
                            some_member_lacks(cluster::wire::feature_identity),
                            some_member_lacks(cluster::wire::feature_message_ids)};
   if (now != std::exchange(told_, now)) tell_workers(now);

@@ -16,6 +16,7 @@
 #include "node/contract/messages.hpp"
 #include "node/contract/ports.hpp"
 #include "node/discovery_driver.hpp"
+#include "node/forwarding/recovery_reports.hpp"
 #include "node/part_list.hpp"
 #include "node/sessions/moves/session_moves.hpp"
 #include "node/tables/quarantine.hpp"
@@ -35,6 +36,7 @@ class PeerEvents final : public ControlPart, public cluster::ClusterPorts {
     DiscoveryDriver& discovery;
     Quarantine& quarantine;
     Alarms& alarms;
+    const RecoveryReports& recovery;
   };
 
   explicit PeerEvents(const Node& node) : node_(node) {}

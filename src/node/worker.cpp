@@ -30,7 +30,7 @@ broker::Config broker_config(const Config& config) {
   result.node_name = config.name;
   result.occasional_after = config.occasional_after();
   result.server_reference = config.server_reference;
-  // Hints for durable sessions outlive cluster.forward_keep, for as long as their sender is a member.
+  // Sessions extend this time while hints may exist: see RecoveryReports.
   const Duration membership = config.autoclean > Duration(0) ? config.autoclean : std::chrono::hours(1);
   result.message_lateness_max = std::max(config.forward_keep, membership);
   return result;

@@ -174,6 +174,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   std::vector<Slot> bottlenecks_;        ///< that publishers wait for; Slot(): the mailboxes
   std::vector<std::string> slow_nodes_;  ///< as last reported
   std::vector<std::string> full_nodes_;  ///< the same
+  std::vector<RecoveryTask> held_;       ///< the same
   RefutedWills refuted_wills_{worker_.config.net_ticktime};
   FlushBarrierCount flush_barriers_;
   broker::DiscardCounts discards_;

@@ -206,6 +206,8 @@ void WorkerRouting::tick_hints() {
   std::vector<std::string> full = handoff_.full_nodes();
   if (std::exchange(full_nodes_, full) != full)
     worker_.ports.to_control(FullBuffers{worker_.self, std::move(full)});
+  std::vector<RecoveryTask> held = handoff_.tasks();
+  if (std::exchange(held_, held) != held) worker_.ports.to_control(HintsHeld{worker_.self, std::move(held)});
 }
 
 }  // namespace meshmq::node

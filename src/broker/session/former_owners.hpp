@@ -61,7 +61,8 @@ class FormerOwners {
 
   void add(std::uint64_t home) {
     std::erase(owners_, home);
-    if (owners_.size() == owners_max) owners_.erase(owners_.begin());
+    // Forgetting an owner would lose its hints, whereas needless ones are recognized by their IDs.
+    if (owners_.size() == owners_max) owners_.assign(1, any_node);
     owners_.push_back(home);
   }
 

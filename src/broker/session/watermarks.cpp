@@ -74,14 +74,16 @@ void Watermarks::merge(ByteReader& r) {
   }
 }
 
-void Watermarks::tick(TimePoint now, Duration retention) {
+void Watermarks::tick(TimePoint now, Duration retention, bool ages) {
   if (now < aged_at_ + std::chrono::seconds(1)) return;
   aged_at_ = now;
   flush();
   // A full table makes room for the sequences that are in use.
   const auto idle_max =
       static_cast<std::uint64_t>(marks_.size() < sequences_max ? retention.count() / 1000 : 1);
-  for (Mark& mark : marks_) ++mark.idle_s;
+  if (ages || marks_.size() == sequences_max) {
+    for (Mark& mark : marks_) ++mark.idle_s;
+  }
   if (std::erase_if(marks_, [&](const Mark& mark) { return mark.idle_s > idle_max; }) != 0) cut_ = nullptr;
   while (!checkpoints_.empty() && checkpoints_.front().first + retention <= now) checkpoints_.pop_front();
 }

@@ -57,7 +57,8 @@ class Watermarks {
   /// Adds what another worker has written.
   void merge(ByteReader& r);
   /// Forgets sequences that have not advanced for `retention`, such as those of ended processes.
-  void tick(TimePoint now, Duration retention);
+  /// Without `ages`, they are forgotten only to make room.
+  void tick(TimePoint now, Duration retention, bool ages = true);
 
  private:
   struct Mark {

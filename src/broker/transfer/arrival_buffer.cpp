@@ -70,6 +70,20 @@ bool ArrivalBuffer::has_room_for_id(Session& session, std::size_t limit) const {
   return has_room;
 }
 
+void ArrivalBuffer::expire(Session& session, Now now) {
+  release_held(session, now);
+  drop_cutover(session);
+  // Dormancy decides merges, so it ends on time.
+  session.end_dormancy(world_.config.node_name);
+  const bool judges_hints = !session.arrival->former_owners.empty() || !session.arrival->offered.empty();
+  if (judges_hints && session.journal && !world_.journal.dedup_ids_expire()) {
+    world_.log.mark(marks::move_remembered);
+    return settle(session, now);
+  }
+  session.moving = Moving::none;
+  session.arrival.reset();
+}
+
 void ArrivalBuffer::tick(Now now) {
   if (holding_.copies != 0) forget_released();
   if ((!buffering_.empty() || !lingering_.empty()) && !std::exchange(handling_due_, true))
@@ -89,13 +103,8 @@ bool ArrivalBuffer::handle_due(Budget& budget, Now now) {
   for (; !lingering_.empty() && lingering_.front().first <= now.mono; budget.spend(1)) {
     if (budget.exhausted()) return false;
     Session* session = world_.sessions.find(lingering_.front().second);
-    if (session != nullptr && session->moving == Moving::settled && is_due(*session, now)) {
-      release_held(*session, now);
-      drop_cutover(*session);
-      session->end_dormancy(world_.config.node_name);
-      session->moving = Moving::none;
-      session->arrival.reset();
-    }
+    if (session != nullptr && session->moving == Moving::settled && is_due(*session, now))
+      expire(*session, now);
     lingering_.pop_front();
   }
   handling_due_ = false;

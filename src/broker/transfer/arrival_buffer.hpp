@@ -92,6 +92,8 @@ class ArrivalBuffer {
   /// False: a limit is reached, and the caller delivers the message.
   bool hold(Session& session, Outgoing outgoing, Now now);
   void forget_released();
+  /// Drops the Arrival of a settled session, or restarts its timer if hints may still exist.
+  void expire(Session& session, Now now);
   /// False: more deadlines are due.
   bool handle_due(Budget& budget, Now now);
 

@@ -153,7 +153,8 @@ void SessionTransfer::tick(Now now) {
   }
   arrivals_.tick(now);
   expected_.tick(now);
-  world_.dispatcher.watermarks().tick(now.mono, world_.config.message_lateness_max);
+  world_.dispatcher.watermarks().tick(now.mono, world_.config.message_lateness_max,
+                                      world_.journal.dedup_ids_expire());
 }
 
 bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now) {

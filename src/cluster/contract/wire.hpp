@@ -66,15 +66,17 @@ inline constexpr std::uint64_t feature_handover = 4096;
 inline constexpr std::uint64_t feature_client_attributes = 1U << 23;
 /// The node tells whose a session is, for auth.bind_sessions.
 inline constexpr std::uint64_t feature_binding = std::uint64_t{1} << 32;
+/// The frames of docs/wire/recovery-v1.md.
+inline constexpr std::uint64_t feature_recovery = std::uint64_t{1} << 33;
 /// The node writes the Sparkplug births that it sees to their shared table.
 inline constexpr std::uint64_t feature_births = 1U << 29;
 /// A resource may have the setting give_up_after, and a queue clean_returns.
 inline constexpr std::uint64_t feature_retry_limits = 1U << 30;
 inline constexpr std::uint64_t features =
-    feature_client_attributes | feature_handover | feature_acl_lists | feature_rules | feature_profile |
-    feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies | feature_resume |
-    feature_queues | feature_identity | feature_free_space | feature_births | feature_retry_limits |
-    feature_binding;
+    feature_recovery | feature_client_attributes | feature_handover | feature_acl_lists | feature_rules |
+    feature_profile | feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies |
+    feature_resume | feature_queues | feature_identity | feature_free_space | feature_births |
+    feature_retry_limits | feature_binding;
 
 /// The first frame from each side.
 struct Hello {

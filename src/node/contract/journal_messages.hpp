@@ -11,6 +11,7 @@
 #include "broker/delivery/evictions.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "cluster/routing/slot.hpp"
+#include "node/contract/recovery_task.hpp"
 #include "node/contract/store.hpp"
 
 namespace meshmq::broker {
@@ -60,6 +61,11 @@ struct BacklogStaged {
 /// Answer to HandOverHints: the successor has committed them.
 struct HintsHandedOver {
   std::uint64_t round = 0;
+};
+/// A worker's outboxes that are not empty. It is sent when they change.
+struct HintsHeld {
+  broker::WorkerIndex worker;
+  std::vector<RecoveryTask> outboxes;
 };
 struct MessagesEvicted {
   broker::Evictions evictions;

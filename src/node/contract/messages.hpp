@@ -297,7 +297,7 @@ using ToControl =
           FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped, SentAway, ClientsGone,
           SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
           SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
-          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver,
+          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, HintsHeld,
           MovableSessions, QuotaUsed, SubscriberGone, SessionMeasured, FullBuffers, InvariantViolated,
           ToControlIntegration, ToControlQueues, std::unique_ptr<CommandRequest>>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
@@ -344,7 +344,7 @@ struct PeerGone {
 struct MembersChanged {
   bool alone = true;         ///< there are no other members, reachable or not
   bool complete = true;      ///< all others are reachable
-  bool may_resend = false;   ///< see absent_nodes_may_resend()
+  bool may_resend = false;   ///< see RecoveryReports::hints_may_exist()
   bool older_nodes = false;  ///< a member is not known to have cluster::wire::feature_identity
   bool legacy_ids = false;   ///< the same for cluster::wire::feature_message_ids
 

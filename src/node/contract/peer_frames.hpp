@@ -33,6 +33,7 @@ enum class PeerFrame : std::uint8_t {
   deduplicated = 19,
   binding_query = 24,
   binding_reply = 25,
+  recovery = 26,
   question = 32,
   reply = 33,
   heir = 48,
@@ -81,6 +82,7 @@ enum class FrameOwner : std::uint8_t {
   flush_barriers,
   quarantine,
   replicas,
+  recovery,
   store_limit,
   sinks,
   profiles
@@ -113,6 +115,7 @@ inline constexpr auto peer_frames = std::to_array<FrameRow>({
     {PeerFrame::awaited, FrameOwner::sessions},
     {PeerFrame::binding_query, FrameOwner::sessions},
     {PeerFrame::binding_reply, FrameOwner::sessions},
+    {PeerFrame::recovery, FrameOwner::recovery},
     {PeerFrame::question, FrameOwner::calls},
     {PeerFrame::reply, FrameOwner::calls},
     {PeerFrame::outstanding, FrameOwner::wills},

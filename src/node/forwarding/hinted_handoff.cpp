@@ -104,6 +104,18 @@ std::vector<std::string> HintedHandoff::full_nodes() const {
   return nodes;
 }
 
+std::vector<RecoveryTask> HintedHandoff::tasks() const {
+  std::vector<RecoveryTask> found;
+  for (const auto& [node, box] : outboxes_.all()) {
+    if (box.bytes() == 0) continue;
+    const bool replays =
+        hint_replay_.complete() && (links_.reaches(node) || box.first_number() != box.end_number());
+    found.push_back(
+        {replays ? RecoveryTask::Kind::replaying : RecoveryTask::Kind::buffering, node, box.bytes()});
+  }
+  return found;
+}
+
 bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
   const auto is_full = [this](const std::string& node) {
     return guaranteed_bytes(node) >= worker_.config.forward_keep_bytes;

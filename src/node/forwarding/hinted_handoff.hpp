@@ -44,6 +44,8 @@ class HintedHandoff {
   std::size_t guaranteed_bytes_max() const;
   /// Those whose backlog has reached its limit.
   std::vector<std::string> full_nodes() const;
+  /// One task for each outbox that is not empty.
+  std::vector<RecoveryTask> tasks() const;
   /// A message with this match would join such a backlog beyond cluster.forward_keep_bytes. What is
   /// stored for stale routes has that limit to itself, or a node that returns to a full backlog would stop
   /// all publishers.

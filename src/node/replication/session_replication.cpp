@@ -5,17 +5,18 @@
 #include <algorithm>
 
 #include "broker/contract/queues/lane_name.hpp"
-#include "node/contract/absent_nodes.hpp"
 #include "node/replication/promotion_rules.hpp"
 #include "node/replication/rack_order.hpp"
 
 namespace meshmq::node {
 
 SessionReplication::SessionReplication(const ReplicationContext& context, std::uint64_t incarnation,
-                                       Sessions& sessions, FlushBarriers& flush_barriers, Alarms& alarms)
+                                       Sessions& sessions, FlushBarriers& flush_barriers,
+                                       RecoveryReports& recovery, Alarms& alarms)
     : context_(context),
       incarnation_(incarnation),
       moves_(sessions.moves()),
+      recovery_(recovery),
       alarms_(alarms),
       promotion_(context_, held_, replica_reports_, moves_, flush_barriers),
       peers_buffers_(flush_barriers) {
@@ -430,6 +431,7 @@ void SessionReplication::review(Now now) {
   });
   streams_.choose(std::move(nodes), now);
   partitions_.review(now);
+  recovery_.set_broken_links(!partitions_.known().empty());
   end_holding_back(now);
   if (context_.changed) report();
   for (auto it = held_.all().begin(); it != held_.all().end();) {
@@ -554,9 +556,8 @@ void SessionReplication::tick(Now now) {
                            std::max(context_.config.session_copies, context_.config.session_copies_min);
   const bool room = !ending_ && !avoided && context_.journal.disk().complaint().empty();
   if (std::exchange(has_room_, room) != room) context_.changed = true;
-  // A paused node sends the originals when it returns, however late.
-  if (context_.cluster.quorum().enabled() && !duplicates_.empty() &&
-      absent_nodes_may_resend(context_.cluster)) {
+  // An absent node sends the originals when it returns, however late.
+  if (!duplicates_.empty() && recovery_.hints_may_exist()) {
     for (auto& [id, until] : duplicates_) until = now.mono + context_.config.forward_keep;
   }
   if (std::erase_if(duplicates_, [&](const auto& item) { return item.second <= now.mono; }) != 0)

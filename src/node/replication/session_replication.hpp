@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "node/forwarding/recovery_reports.hpp"
 #include "node/replication/failover_policy.hpp"
 #include "node/replication/held_back_replicas.hpp"
 #include "node/replication/partial_partitions.hpp"
@@ -27,7 +28,7 @@ class SessionReplication final : public ControlPart {
   static constexpr Duration alarm_wait = std::chrono::seconds(2);
 
   SessionReplication(const ReplicationContext& context, std::uint64_t incarnation, Sessions& sessions,
-                     FlushBarriers& flush_barriers, Alarms& alarms);
+                     FlushBarriers& flush_barriers, RecoveryReports& recovery, Alarms& alarms);
 
   /// Called after a failover with the sessions that may move on to other nodes.
   std::function<void(const std::vector<std::string>& client_ids, Now)> on_movable;
@@ -159,6 +160,7 @@ class SessionReplication final : public ControlPart {
   ReplicationContext context_;
   const std::uint64_t incarnation_;
   SessionMoves& moves_;
+  RecoveryReports& recovery_;
   Alarms& alarms_;
   ReplicationStreams streams_{context_};
   ReplicaStore held_{context_};

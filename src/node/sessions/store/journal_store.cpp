@@ -279,8 +279,7 @@ void JournalStore::tick(Now now) {
   reads_.tick(now);
   erase_garbage();
   if (size() + sessions_.shutdown_snapshots().size() == 0) enable_worker_acks(false);
-  if (absent_nodes_may_resend(cluster_) || !qos2_records_.empty() || writer_.failing())
-    incomplete_at_ = now.mono;
+  if (hints_may_exist() || !qos2_records_.empty() || writer_.failing()) incomplete_at_ = now.mono;
   if (incomplete_at_ == now.mono && cluster_.everybody_runs() && absent_nodes_may_resend(cluster_))
     writer_.log().mark(marks::ids_kept_for_former_member);
   for (; !dedup_rows_.empty(); dedup_rows_.pop_front()) {

@@ -43,6 +43,9 @@ class JournalStore final : public ControlPart, private StorePort {
   JournalStore(const Config& config, ControlPorts& ports, const cluster::Cluster& cluster, Sessions& sessions,
                Alarms& alarms, Logger log);
 
+  /// See RecoveryReports::hints_may_exist().
+  std::function<bool()> hints_may_exist;
+
   // --- start
   /// False: the row cannot be read.
   [[nodiscard]] bool load(std::string_view key, std::string_view value);

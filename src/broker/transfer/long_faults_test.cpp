@@ -1,0 +1,60 @@
+// A session accepts a hint for as long as one can exist.
+
+#include "broker/testing/moving_fixture.hpp"
+
+namespace meshmq::broker::testing {
+namespace {
+
+class LongFault : public MovingSession {
+ protected:
+  LongFault() {
+    arrives(exported());
+    transfer().arrival_over("a", h->now);
+    write();
+  }
+
+  void outlast_timer(bool hints_may_exist) {
+    h->broker.journal().set_all_members_run(!hints_may_exist);
+    for (int round = 0; round < 20; ++round) {
+      h->now.mono += h->config.message_lateness_max / 4;
+      h->broker.tick(h->now);
+      h->run();
+      write();
+    }
+  }
+
+  void replay(std::string_view payload) {
+    transfer().follow({.node = h->config.node_name, .message = mqtt::Message::make(letter(payload))}, h->now);
+  }
+};
+
+TEST_F(LongFault, AMoveIsRememberedUntilNoHintCanExist) {
+  outlast_timer(true);
+  replay("a");
+  outlast_timer(false);
+  replay("b");
+  EXPECT_EQ(resumed(), "a");
+}
+
+TEST_F(LongFault, DormancyEndsOnTime) {
+  start_other_node();
+  promote();
+  transfer().arrival_over("a", h->now);
+  const Session& promoted = *transfer().session_or_forwarder("a");
+  ASSERT_TRUE(promoted.is_dormant());
+  outlast_timer(true);
+  EXPECT_FALSE(promoted.is_dormant());
+  EXPECT_TRUE(promoted.arrival && promoted.arrival->former_owners.was_at("lost"));
+}
+
+TEST(ManyFormerOwners, NoneIsForgotten) {
+  FormerOwners owners;
+  for (int node = 0; node < 40; ++node) {
+    owners.leave(std::to_string(node));
+    EXPECT_TRUE(owners.was_at("0"));
+    EXPECT_EQ(owners.was_at("other"), node >= 16);
+  }
+}
+
+}  // namespace
+}  // namespace meshmq::broker::testing
