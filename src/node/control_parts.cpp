@@ -87,11 +87,16 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   leave.hand_over_hints = clean_stop.hand_over_hints;
   leave.on_end = [this] { messages.delayed().resume(); };
   messages.delayed().is_expected_back = std::bind_front(&SessionReplication::may_start_later, &copies);
-  journal.hints_may_exist = [this] { return recovery.hints_may_exist(); };
+  connect_recovery();
   store_limit.replica_nodes = [this] { return copies.streams().chosen(); };
   succession.is_needed = [this] { return copies.any_durable(); };
   succession.has_room = [this](const std::string& node) { return copies.has_room(node); };
   events.write_rows(now);
+}
+
+void ControlParts::connect_recovery() {
+  journal.hints_may_exist = [this] { return recovery.hints_may_exist(); };
+  subscribes.own_routes().defers_removals = [this] { return copies.keeps_routes(); };
 }
 
 IntegrationContext ControlParts::lane_context() {

@@ -89,6 +89,8 @@ struct ControlParts {
   std::string_view check() const;
   /// For the parts that own lanes.
   IntegrationContext lane_context();
+  /// Sets the callbacks between the parts that recover from faults.
+  void connect_recovery();
 
   Config config;
   ControlPorts& ports;

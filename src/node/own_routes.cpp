@@ -7,6 +7,7 @@ namespace meshmq::node {
 void OwnRoutes::add(const SubscribeRequest& request) {
   for (const broker::SubscribeFilter& filter : request.filters) {
     if (!filter.add_route) continue;
+    if (!ended_routes_.empty()) ended_routes_.erase({request.worker, filter.filter});
     const bool first = !ours(filter.filter);
     if (!routes_.add(filter.filter, Slot(request.worker.value))) continue;
     if (first) {
@@ -18,6 +19,7 @@ void OwnRoutes::add(const SubscribeRequest& request) {
 }
 
 void OwnRoutes::remove(const UnrouteRequest& request) {
+  if (defers_removals()) return (void)ended_routes_.emplace(request.worker, request.filter);
   if (!routes_.remove(request.filter, Slot(request.worker.value))) return;
   if (ours(request.filter)) {
     replicator_.note_local_change();
@@ -27,6 +29,9 @@ void OwnRoutes::remove(const UnrouteRequest& request) {
 }
 
 void OwnRoutes::set_group(const GroupRequest& request) {
+  if (request.weight.total == 0 && defers_removals())
+    return (void)ended_groups_.emplace(request.worker, request.group);
+  if (!ended_groups_.empty()) ended_groups_.erase({request.worker, request.group});
   const topic::GroupWeight before = own_weight(request.group);
   const std::uint64_t rank = hash_bytes(config_.name);
   if (!routes_.set_group(request.group, {Slot(request.worker.value), request.weight, rank})) return;
@@ -41,6 +46,10 @@ void OwnRoutes::set_group(const GroupRequest& request) {
 }
 
 void OwnRoutes::end_of_turn() {
+  if (!(ended_routes_.empty() && ended_groups_.empty()) && !defers_removals()) {
+    for (const auto& [worker, filter] : std::exchange(ended_routes_, {})) remove({worker, filter});
+    for (const auto& [worker, group] : std::exchange(ended_groups_, {})) set_group({worker, group, {}});
+  }
   for (const auto& [group, before] : told_groups_) {
     const topic::GroupWeight now = own_weight(group);
     if (now != before) replicator_.append_group(group, before, now);

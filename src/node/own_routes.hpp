@@ -2,9 +2,12 @@
 // This node's routes: enters its workers' subscriptions in the route table and replicates them.
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "cluster/replication/replicator.hpp"
 #include "cluster/routing/routes.hpp"
@@ -19,6 +22,9 @@ class OwnRoutes {
  public:
   OwnRoutes(const Config& config, cluster::RouteWriter& routes, cluster::Replicator& replicator)
       : config_(config), routes_(routes), replicator_(replicator) {}
+
+  /// While it returns true, no route or group is withdrawn: see SessionReplication::keeps_routes().
+  std::function<bool()> defers_removals = [] { return false; };
 
   void add(const SubscribeRequest& request);
   void remove(const UnrouteRequest& request);
@@ -35,6 +41,9 @@ class OwnRoutes {
   cluster::Replicator& replicator_;
   /// The last replicated weights of the groups that have changed in this iteration.
   std::map<std::string, topic::GroupWeight, std::less<>> told_groups_;
+  /// The removals that have been deferred.
+  std::set<std::pair<WorkerIndex, std::string>> ended_routes_;
+  std::set<std::pair<WorkerIndex, std::string>> ended_groups_;
 };
 
 }  // namespace meshmq::node

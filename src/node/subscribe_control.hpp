@@ -48,6 +48,7 @@ class SubscribeControl final : public ControlPart, private ExclusiveClaimsPorts 
   bool answer_waiting(Now now) override;
   /// The time from a request until all peers have its routes.
   const Histogram& lag() const { return lag_; }
+  OwnRoutes& own_routes() { return routes_; }
 
  private:
   // --- ExclusiveClaimsPorts

@@ -62,8 +62,8 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
       ++confirmations;
     }
   });
-  const bool needs_hints =
-      lasts && (handoff_.has_unmet() || !match_.away.empty() || !match_.away_groups.empty());
+  const bool needs_hints = lasts && (handoff_.has_unmet() || !match_.away.empty() ||
+                                     !match_.away_groups.empty() || !hint_replay_.provisional().empty());
   const bool in_handoff = needs_hints && keep(message, result) && waits != 0;
   if (in_handoff) waits_.wait_for_handoff(waits, now_);
   // Last, because the result is valid only until the next call of picks_for().

@@ -26,6 +26,7 @@ bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& r
     if (handoff_.save(slot)) saved = true;
   });
   if (handoff_.has_unmet() && handoff_.keep_for_unmet(message, match_, now_)) saved = true;
+  if (handoff_.keep_for_provisional(message, match_)) saved = true;
   if (saved) handoff_.note_recipients(*message, match_);
   for (const std::string& group : match_.away_groups) {
     // Routes are disabled before this worker learns whether durable sessions are missing.

@@ -206,6 +206,8 @@ struct SessionPlacement {
   bool holds_commits = false;  ///< see ReplicationStreams::holds_commits()
   std::vector<cluster::Slot> promoting_peers{};
   bool promoting_here = false;
+  /// Running nodes that have all routes of their sessions, but will discard those sessions after a failover.
+  std::vector<cluster::Slot> provisional{};
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };

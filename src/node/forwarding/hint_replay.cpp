@@ -27,6 +27,7 @@ Repetition repetition_after(SessionPlacement before, const SessionPlacement& aft
   // A promotion slows its node down, whose links then seem to break and heal. Its end repeats the offers.
   before.stale_routes = after.stale_routes;
   before.partitioned = after.partitioned;
+  before.provisional = after.provisional;
   if (before == after) return Repetition::none;
   before.promoted = after.promoted;
   before.partly_promoted = after.partly_promoted;

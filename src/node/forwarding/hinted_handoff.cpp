@@ -121,7 +121,8 @@ bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
     return guaranteed_bytes(node) >= worker_.config.forward_keep_bytes;
   };
   const auto is_full_destination = [&](const auto& item) {
-    return item.second.slot && match.away.contains(*item.second.slot) && is_full(item.first);
+    const bool is_away = item.second.slot && match.away.contains(*item.second.slot);
+    return (is_away || is_provisional_destination(item.second, match)) && is_full(item.first);
   };
   const auto is_full_of_unrouted = [&](const std::string& node) {
     const auto peer = peers_.find(node);
@@ -206,6 +207,20 @@ bool HintedHandoff::keep_for_unmet(const mqtt::MessagePtr& message, const cluste
     if (hint_replay_.keep(node, message)) saved = true;
   }
   return saved;
+}
+
+bool HintedHandoff::keep_for_provisional(const mqtt::MessagePtr& message, const cluster::RouteMatch& match) {
+  bool saved = false;
+  for (const auto& [node, peer] : peers_) {
+    if (is_provisional_destination(peer, match) && enabled() && hint_replay_.keep(node, message))
+      saved = true;
+  }
+  return saved;
+}
+
+bool HintedHandoff::is_provisional_destination(const Peer& peer, const cluster::RouteMatch& match) const {
+  return peer.slot && match.slots.contains(*peer.slot) &&
+         std::ranges::count(hint_replay_.provisional(), *peer.slot) != 0;
 }
 
 bool HintedHandoff::keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,

@@ -61,6 +61,8 @@ class HintedHandoff {
   /// empty.
   void save_for_stale_routes(const std::vector<std::string>& stale_before);
   bool keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now);
+  /// Stores a message that has been sent to nodes whose sessions are failing over.
+  bool keep_for_provisional(const mqtt::MessagePtr& message, const cluster::RouteMatch& match);
   /// Tells the hints that were just written for this message where else it has gone.
   void note_recipients(const mqtt::Message& message, const cluster::RouteMatch& match);
   /// All that another node needs to take over.
@@ -89,6 +91,7 @@ class HintedHandoff {
   void release_confirmed(const std::string& node, Peer& peer);
   void expire_unsent(const std::string& node, Now now);
   bool has_link(const std::string& node) const;
+  bool is_provisional_destination(const Peer& peer, const cluster::RouteMatch& match) const;
 
   const WorkerContext worker_;
   ForwardLinks& links_;

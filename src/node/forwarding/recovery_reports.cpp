@@ -63,6 +63,7 @@ void RecoveryReports::tell(const std::vector<std::string>& nodes) {
   std::string bytes;
   ByteWriter w(bytes);
   write(w, PeerFrame::recovery);
+  w.u8(own().keeps_routes ? 1 : 0);
   w.varint(own().tasks.size());
   for (const RecoveryTask& task : own().tasks) {
     w.u8(static_cast<std::uint8_t>(task.kind));
@@ -77,6 +78,7 @@ void RecoveryReports::tell(const std::vector<std::string>& nodes) {
 void RecoveryReports::frame(const std::string& node, std::string_view bytes, Now) {
   ByteReader r(bytes.substr(1));
   Report report;
+  report.keeps_routes = r.u8() != 0;
   for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) {
     RecoveryTask task{static_cast<RecoveryTask::Kind>(r.u8()), std::string(r.bytes16()), r.varint(),
                       r.varint(), r.varint()};
@@ -87,7 +89,8 @@ void RecoveryReports::frame(const std::string& node, std::string_view bytes, Now
 
 void RecoveryReports::peer(const PeerEvent& event, Now) {
   if (std::holds_alternative<PeerWent>(event.what)) reports_.erase(event.node);
-  if (std::holds_alternative<PeerCame>(event.what) && !own().tasks.empty()) tell({event.node});
+  if (std::holds_alternative<PeerCame>(event.what) && (own().keeps_routes || !own().tasks.empty()))
+    tell({event.node});
 }
 
 }  // namespace meshmq::node

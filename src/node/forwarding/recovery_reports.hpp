@@ -30,6 +30,13 @@ class RecoveryReports final : public ControlPart {
   void set_broken_links(bool any) { broken_links_ = any; }
   /// Some node may yet send old messages, so sessions must keep what they need to accept or recognize them.
   bool hints_may_exist() const;
+  /// See SessionReplication::keeps_routes().
+  void set_keeps_routes(bool on) {
+    if (std::exchange(own().keeps_routes, on) != on) tell(cluster_.membership().others());
+  }
+  bool keeps_routes(const std::string& node) const {
+    return reports_.contains(node) && reports_.at(node).keeps_routes;
+  }
   /// Sorted by node.
   std::vector<RecoveryTask> tasks() const;
 
@@ -42,6 +49,7 @@ class RecoveryReports final : public ControlPart {
  private:
   struct Report {
     std::vector<RecoveryTask> tasks;
+    bool keeps_routes = false;
   };
   using TaskKey = std::pair<RecoveryTask::Kind, std::string>;
 

@@ -2,6 +2,8 @@
 
 #include "node/replication/session_replication.hpp"
 
+#include "base/coverage_marks.hpp"
+
 namespace meshmq::node {
 
 namespace {
@@ -53,6 +55,18 @@ SessionPlacement SessionReplication::placement(Now now) {
   return found;
 }
 
+/// The routes of such a node cover all sessions in its replicas. A damaged disk reports no term.
+bool SessionReplication::has_returned_intact(const std::string& node, const LogPosition& start) const {
+  const auto may_have_more = [&](const ReplicaInfo& replica) {
+    // A later term can have begun on an old disk.
+    const bool has_diverged =
+        replica.state >= ReplicaInfo::State::promoting && replica.position.term != start.term;
+    return replica.primary == node && (has_diverged || !start.includes(replica.position));
+  };
+  return recovery_.keeps_routes(node) && context_.cluster.replicator().in_sync_with(node) &&
+         !replica_reports_.any_replica(may_have_more);
+}
+
 void SessionReplication::locate_running(const std::string& node, SessionPlacement& found, Now now) {
   const bool is_self = node == context_.config.name;
   if (!is_self && !context_.supports_replicas(node)) return;
@@ -64,6 +78,10 @@ void SessionReplication::locate_running(const std::string& node, SessionPlacemen
   found.missing.push_back(node);
   // Every message is stored as a hint for a node with stale routes, so that state must not last.
   const bool may_discard = report != nullptr && !report->settled && replica_reports_.is_being_promoted(node);
+  if (may_discard && !is_self && has_returned_intact(node, report->start)) {
+    context_.log.mark(marks::intact_routes_trusted);
+    return found.provisional.push_back(*context_.cluster.slot_of(node));
+  }
   if (may_discard || failover_.age_of(node, now) < 2 * context_.config.start_wait)
     found.stale_routes.push_back(node);
 }

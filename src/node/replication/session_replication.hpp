@@ -33,7 +33,7 @@ class SessionReplication final : public ControlPart {
   /// Called after a failover with the sessions that may move on to other nodes.
   std::function<void(const std::vector<std::string>& client_ids, Now)> on_movable;
 
-  // --- start and shutdown
+  // --- start and shutdown: start_and_stop.cpp
   static bool owns(std::string_view key);
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
   void loaded(bool damaged, Now now);
@@ -41,6 +41,8 @@ class SessionReplication final : public ControlPart {
   void restored(Now now) { asking_since_ = now.mono; }
   /// The node knows which sessions are its own.
   bool ready() const { return stage_ == Stage::off || stage_ == Stage::serving; }
+  /// The sessions from the disk may be failing over. Their routes must stay even if they expire here.
+  bool keeps_routes() const { return stage_ == Stage::asking && !has_served_; }
   /// Shutdown: nothing is promoted any more. True while primaries are still moving their replicas away.
   bool wind_up();
   /// A shutdown has disconnected all clients.
@@ -154,6 +156,7 @@ class SessionReplication final : public ControlPart {
 
   // --- session_placement.cpp
   SessionPlacement placement(Now now);
+  bool has_returned_intact(const std::string& node, const LogPosition& start) const;
   void locate_running(const std::string& node, SessionPlacement& found, Now now);
   void locate_absent(const std::string& node, SessionPlacement& found) const;
 
@@ -180,6 +183,7 @@ class SessionReplication final : public ControlPart {
   bool awaits_promotion_ = false;  ///< beyond cluster.start_wait
   bool holding_ = false;           ///< restored sessions wait for the messages that peers have buffered
   bool damaged_ = false;
+  bool has_served_ = false;
   bool interrupted_ = false;  ///< a pause has interrupted a promotion, whose sessions no replica may have
   bool wills_assigned_ = false;
   bool ending_ = false;

@@ -1,0 +1,54 @@
+// Which messages become hints, and which nodes get their replay.
+
+#include "node/forwarding/hint_batch.hpp"
+#include "node/testing/routing_fixture.hpp"
+
+namespace meshmq::node {
+namespace {
+
+class NarrowHints : public PublishCommit {
+ protected:
+  /// Publishes, and lets the disk and the peers confirm.
+  bool is_accepted(std::string_view topic) {
+    const Token token = publish(topic);
+    exchange_frames(b);
+    commit();
+    return answer(token) == broker::PublishRefusal::none;
+  }
+
+  /// Since the last call.
+  std::vector<broker::JournalHint> replayed_to(Peer& peer) {
+    exchange_frames(peer);
+    std::vector<broker::JournalHint> all;
+    for (const Envelope& batch : std::exchange(peer.received, {})) {
+      if (!carries_hints(*batch.message)) continue;
+      std::ranges::copy(read_hint_batch(*batch.message, peer.config.name).hints, std::back_inserter(all));
+    }
+    return all;
+  }
+};
+
+TEST_F(NarrowHints, TheRemovalOfAThirdNodeLeavesTheRecipientsOfAHint) {
+  lose_b();
+  publish();
+  tell(PeerGone{c.slot});
+  connect(b);
+  place({.replay_targets = {b.slot}});
+  EXPECT_TRUE(replayed_to(b).at(0).came_directly);
+}
+
+TEST_F(NarrowHints, OnlyMessagesForAProvisionalNodeAreStoredAndRefused) {
+  place({.complete = false, .missing = {"b@h"}, .promoting = true, .provisional = {b.slot}});
+  EXPECT_TRUE(is_accepted("other"));
+  EXPECT_EQ(rows(broker::RowKind::hint), 0);
+  std::ptrdiff_t accepted = 0;
+  while (accepted < 100 && is_accepted("t")) ++accepted;
+  EXPECT_GT(accepted, 0);
+  EXPECT_LT(accepted, 100);
+  EXPECT_TRUE(is_accepted("other"));
+  place({.replay_targets = {c.slot}});
+  EXPECT_EQ(std::ssize(replayed_to(c)), accepted);
+}
+
+}  // namespace
+}  // namespace meshmq::node
