@@ -90,9 +90,8 @@ constexpr Feature all_features[] = {
      },
      nullptr},
     {"wandering", 60, [](Plan& p, Random&) { p.wandering = true; }, nullptr},
-    // A returning node waits for a promotion as if it had many sessions.
-    {"large_journal", 30,
-     [](Plan& p, Random&) { p.config.promotion_wait_per_session = std::chrono::seconds(30); }, nullptr},
+    // Removing this draw would change every recorded seed. A new feature can take its place.
+    {"reserved", 30, nullptr, nullptr},
     {"verify", 3, [](Plan& p, Random&) { p.verifying = true; }, nullptr},
     {"sink", 25, add_sink, nullptr},
     {"queues", 25, add_queue, nullptr},

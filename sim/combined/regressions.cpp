@@ -247,7 +247,7 @@ std::vector<Regression> failover_regressions() {
        {&marks::surplus_kept}},
       {"express_waves", {{"qos2"}, "losses", 3}, fail_over_long_queue, {&marks::express_wave}},
       {"return_during_promotion",
-       {{"large_journal", "api"}, "losses", 4, 1},
+       {{"api"}, "losses", 4, 1},
        return_during_slow_promotion,
        {&marks::start_awaits_promotion}},
       {"crash_before_new_term",

@@ -114,8 +114,6 @@ struct Config {
   Duration autoclean = std::chrono::minutes(5);          ///< cluster.autoclean; 0: never
   /// Fewer offline sessions than this stay where they were promoted. The simulator lowers it.
   std::size_t spread_sessions_min = 100;
-  /// Extends start_wait while the node's replica is being promoted. A merge takes about as long.
-  Duration promotion_wait_per_session{1};
   Duration handover_wait = std::chrono::seconds(20);  ///< cluster.handover_wait: at a shutdown
   std::size_t handover_rate = 1000;                   ///< cluster.handover_rate: sessions per second
   std::size_t evacuation_rate = 100;                  ///< cluster.evacuation_rate: clients per second

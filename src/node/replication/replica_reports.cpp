@@ -98,10 +98,13 @@ bool ReplicaReports::is_promoted(const std::string& primary) const {
   return latest != nullptr && latest->promoted.term >= latest->term;
 }
 
-bool ReplicaReports::is_being_promoted(const std::string& primary) const {
-  return any_replica([&](const ReplicaInfo& replica) {
-    return replica.primary == primary && replica.state >= ReplicaInfo::State::promoting;
-  });
+std::string ReplicaReports::promoter_of(const std::string& primary) const {
+  for (const auto& [node, report] : reports_) {
+    for (const ReplicaInfo& replica : report.replicas) {
+      if (replica.primary == primary && replica.state >= ReplicaInfo::State::promoting) return node;
+    }
+  }
+  return {};
 }
 
 bool ReplicaReports::is_best(const ReplicaInfo& own) const {

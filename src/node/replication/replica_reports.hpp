@@ -39,7 +39,9 @@ class ReplicaReports {
   bool is_outdated(const ReplicaInfo& replica) const;
   /// The latest term of this primary's latest journal has been promoted.
   bool is_promoted(const std::string& primary) const;
-  bool is_being_promoted(const std::string& primary) const;
+  /// The running node that promotes a replica of this primary; empty: none does.
+  std::string promoter_of(const std::string& primary) const;
+  bool is_being_promoted(const std::string& primary) const { return !promoter_of(primary).empty(); }
   /// No running node has a better replica of that journal, or is promoting one.
   bool is_best(const ReplicaInfo& own) const;
   /// A replica of this running node is being promoted, or may be ahead of its disk.

@@ -179,9 +179,9 @@ class SessionReplication final : public ControlPart {
   ReplicaComparisons comparisons_{context_, streams_};
   Stage stage_ = Stage::off;
   std::optional<TimePoint> asking_since_;
-  Duration promotion_wait_{0};
-  bool awaits_promotion_ = false;  ///< beyond cluster.start_wait
-  bool holding_ = false;           ///< restored sessions wait for the messages that peers have buffered
+  TimePoint promoter_healthy_at_{};  ///< when a node with room was last promoting this node's replica
+  bool awaits_promotion_ = false;    ///< beyond cluster.start_wait
+  bool holding_ = false;             ///< restored sessions wait for the messages that peers have buffered
   bool damaged_ = false;
   bool has_served_ = false;
   bool interrupted_ = false;  ///< a pause has interrupted a promotion, whose sessions no replica may have

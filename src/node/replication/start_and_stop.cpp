@@ -32,7 +32,6 @@ void SessionReplication::loaded(bool damaged, Now now) {
   if (damaged) streams_.distrust_disk();
   damaged_ = damaged;
   replicated_at_ = now.mono;
-  promotion_wait_ = context_.config.promotion_wait_per_session * static_cast<int>(context_.journal.size());
   stage_ = Stage::asking;
   moves_.suspend();
   context_.cluster.quorum().settled() && context_.cluster.contact().awaited(now).empty()
@@ -69,9 +68,13 @@ void SessionReplication::settle(Now now) {
   }
   const Duration waited = now.mono - *asking_since_;
   const Duration timeout = context_.config.start_wait;
-  const Duration longest = timeout + promotion_wait_ + context_.config.extra_replay_wait();
+  const std::string promoter = replica_reports_.promoter_of(context_.config.name);
+  // Time counts only while the promoting node has no room, so that its disk cannot block both copies.
+  if (stage_ == Stage::asking && has_room(promoter)) promoter_healthy_at_ = now.mono;
+  const TimePoint deadline =
+      std::max(*asking_since_, promoter_healthy_at_) + timeout + context_.config.extra_replay_wait();
   if (stage_ == Stage::giving_up) {
-    if (waited >= longest + broker::SessionJournal::disk_timeout) serve(now);
+    if (deadline + broker::SessionJournal::disk_timeout <= now.mono) serve(now);
     return;
   }
   const bool all_known = (quorum.enabled() || context_.cluster.contact().awaited(now).empty()) &&
@@ -79,7 +82,7 @@ void SessionReplication::settle(Now now) {
                          !replica_reports_.is_contested(context_.config.name);
   if (!all_known && waited < timeout) return;
   // Serving now would leave two of each session, to be merged one by one.
-  if ((waited < longest || quorum.enabled()) && replica_reports_.is_being_promoted(context_.config.name)) {
+  if (!promoter.empty() && (has_room(promoter) || now.mono < deadline || quorum.enabled())) {
     if (waited >= timeout) context_.log.mark(marks::start_awaits_promotion);
     if (std::exchange(awaits_promotion_, true)) return;
     review_due_ = true;
