@@ -95,6 +95,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
 }
 
 void ControlParts::connect_recovery() {
+  sessions.has_room_for = std::bind_front(&StoreLimit::admits_page, &store_limit);
   journal.hints_may_exist = [this] { return recovery.hints_may_exist(); };
   subscribes.own_routes().defers_removals = [this] { return copies.keeps_routes(); };
 }
@@ -130,6 +131,7 @@ ControlStats ControlParts::stats() const {
           .copy_lag = copies.streams().lag(),
           .promoted_sessions = copies.promoted_sessions(),
           .replay_timeouts = flush_barriers.timeouts(),
+          .backlogs_refused = store_limit.refused_pages(),
           .stored_ids_overflow = journal.dedup_overflow(),
           .invariant_violations = invariants.violations(),
           .session_store_bytes = journal.message_bytes(),

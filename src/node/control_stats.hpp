@@ -19,6 +19,7 @@ struct ControlStats {
   Duration copy_lag{0};
   std::uint64_t promoted_sessions = 0;
   std::uint64_t replay_timeouts = 0;
+  std::uint64_t backlogs_refused = 0;
   std::uint64_t stored_ids_overflow = 0;
   std::uint64_t invariant_violations = 0;
   std::size_t session_store_bytes = 0;

@@ -36,11 +36,15 @@ BacklogTransfer::Step BacklogTransfer::next_page(Session& session, std::string& 
                                                  std::size_t page_bytes) {
   if (!session.journal || !session.journal->stream) return Step::cancelled;
   QueueStream& stream = *session.journal->stream;
+  last_page_bytes_ = 0;
   const PageSize bulk = world_.config.paging.bulk;
   stream.page_size = {bulk.messages, std::min(bulk.bytes, page_bytes)};
   if (const auto messages = std::exchange(stream.page, std::nullopt); messages && !messages->empty()) {
     ByteWriter w(page);
-    for (const Outgoing& outgoing : *messages) write_outgoing(w, outgoing);
+    for (const Outgoing& outgoing : *messages) {
+      write_outgoing(w, outgoing);
+      last_page_bytes_ += MessageQueue::bytes_of(*outgoing.message);
+    }
     return Step::page;
   }
   if (stream.at_end && !stream.requested) {

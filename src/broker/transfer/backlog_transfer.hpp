@@ -36,6 +36,8 @@ class BacklogTransfer {
   };
   /// After SessionJournal::begin_stream().
   Step next_page(Session& session, std::string& page, std::size_t page_bytes);
+  /// The share of MessageQueue::bytes() that the last call has put into its page.
+  std::size_t last_page_bytes() const { return last_page_bytes_; }
 
   // --- receiver
   void stage(BacklogId id, std::string_view client_id, Outgoing outgoing);
@@ -54,6 +56,7 @@ class BacklogTransfer {
   using Key = std::pair<BacklogId, std::string>;
 
   World& world_;
+  std::size_t last_page_bytes_ = 0;
   std::map<Key, Session> staged_;
 };
 

@@ -47,7 +47,8 @@ struct JournalBarrier {
 /// Answers a SessionExport in place of SessionExported, as long as a long queue is being streamed.
 struct BacklogPageRead {
   std::string client_id;
-  std::string page;  ///< empty: the stream has been cancelled
+  std::string page;             ///< empty: the stream has been cancelled
+  std::size_t queue_bytes = 0;  ///< of its messages, counted as in SessionMeasured
 };
 /// Answers a SessionExport whose session exceeds its `bytes_max`, and has not been touched.
 struct SessionMeasured {

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/coverage_marks.hpp"
 #include "cluster/members/quorum.hpp"
 #include "node/contract/peer_event.hpp"
 #include "node/replication/replication_context.hpp"
@@ -54,6 +55,12 @@ class FailoverPolicy {
     until = now.mono + request_lifetime;
     return true;
   }
+  /// A stopping node asks for its own failover, unless it has returned after `delay`.
+  void defer(const std::string& name, Duration delay, Now now) {
+    context_.log.mark(marks::failover_deferred);
+    of(name, now).requested_from = now.mono + delay;
+  }
+
   /// A crash alone does not promote a replica that is not `current`: its primary may return soon, with more.
   bool allows_promotion(const std::string& name, bool current, Now now) {
     Node& node = of(name, now);
@@ -67,7 +74,7 @@ class FailoverPolicy {
     const bool silent = silence > Duration(0) && node.seen + silence <= now.mono &&
                         !context_.cluster.announced_shutdown(name);
     return (node.dead && current) || silent || now.mono < node.requested_until ||
-           !context_.cluster.membership().is_member(name);
+           node.requested_from <= now.mono || !context_.cluster.membership().is_member(name);
   }
   /// Under pause_minority: an absent member that has failed or paused. Its current replica is promoted at
   /// once, and an outdated one only when an operator removes it.
@@ -107,6 +114,7 @@ class FailoverPolicy {
     TimePoint since{};
     TimePoint seen{};  ///< by any running node
     TimePoint requested_until{};
+    TimePoint requested_from = TimePoint::max();
     bool lost = false;
     bool closed = false;
     bool dead = false;

@@ -1,5 +1,7 @@
 #include "node/replication/replica_wire.hpp"
 
+#include <algorithm>
+
 namespace meshmq::node::replica_wire {
 
 namespace {
@@ -61,6 +63,8 @@ void write_body(ByteWriter& w, const HeldBack& f) {
 }
 void write_body(ByteWriter& w, const Promote& f) {
   w.bytes16(f.primary);
+  if (f.delay > Duration(0))
+    w.u32(static_cast<std::uint32_t>(std::min<Duration::rep>(f.delay.count(), UINT32_MAX)));
 }
 void write_body(ByteWriter& w, const SessionWanted& f) {
   w.bytes16(f.client_id);
@@ -163,7 +167,7 @@ Result<Frame> read_any(ByteReader& r) {
     case HeldBack::kind:
       return read_held_back(r);
     case Promote::kind:
-      return Promote{std::string(r.bytes16())};
+      return Promote{std::string(r.bytes16()), Duration(r.at_end() ? 0 : r.u32())};
     case SessionWanted::kind:
       return SessionWanted{std::string(r.bytes16())};
     case SessionAbsent::kind:

@@ -12,6 +12,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
+#include "base/time.hpp"
 #include "node/contract/peer_frames.hpp"
 #include "node/contract/store.hpp"
 
@@ -133,6 +134,7 @@ struct HeldBack {
 struct Promote {
   static constexpr PeerFrame kind = PeerFrame::promote;
   std::string primary;
+  Duration delay{0};  ///< for the primary to return; older nodes ignore it
 };
 /// A client waits for the replica that is being promoted.
 struct SessionWanted {

@@ -72,7 +72,7 @@ void SessionReplication::receive(const std::string& node, const replica_wire::Ro
 }
 
 void SessionReplication::receive(const std::string&, const replica_wire::Promote& f, Now now) {
-  failover_.request(f.primary, now);
+  f.delay == Duration(0) ? (void)failover_.request(f.primary, now) : failover_.defer(f.primary, f.delay, now);
   review_due_ = true;
 }
 

@@ -192,6 +192,7 @@ class SessionReplication final : public ControlPart {
   bool has_room_ = true;
   bool review_due_ = true;
   TimePoint reviewed_at_{};
+  TimePoint handover_ends_{};
   Now now_;  ///< of the last iteration
   std::optional<SessionPlacement> told_;
   TimePoint replicated_at_{};                      ///< the last time that no replica was missing

@@ -127,6 +127,7 @@ void SessionReplication::assign_wills() {
 }
 
 void SessionReplication::clients_are_gone() {
+  handover_ends_ = now_.mono + context_.config.handover_wait;
   if (streams_.chosen().empty()) return;
   awaits_disconnections_ = true;
   context_.journal.await_workers([this](Now) {
@@ -141,13 +142,14 @@ bool SessionReplication::is_undisputed() const {
 }
 
 /// A client asks for the failover of its session, but nobody would for a lane that the handover has left.
+/// The node has the unused part of cluster.handover_wait to return, which spares the copy of a failover.
 void SessionReplication::give_up_lanes() {
   const Config& config = context_.config;
   if (config.handover_wait == Duration(0) || context_.cluster.available_peers().empty() ||
       !failover_.request(config.name, now_))
     return;
   if (std::ranges::any_of(moves_.client_ids(), [](const std::string& id) { return broker::is_lane(id); }))
-    context_.broadcast(replica_wire::Promote{config.name});
+    context_.broadcast(replica_wire::Promote{config.name, std::max(handover_ends_ - now_.mono, Duration(0))});
 }
 
 bool SessionReplication::wind_up() {

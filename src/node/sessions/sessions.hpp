@@ -41,6 +41,8 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   std::function<bool()> lacks_rows;
   /// See SessionReplication::is_missing().
   std::function<bool(const std::string&)> is_missing;
+  /// See StoreLimit::admits_page().
+  std::function<bool(std::size_t bytes)> has_room_for;
 
   SessionMoves& moves() { return moves_; }
   const SessionMoves& moves() const { return moves_; }
@@ -116,6 +118,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   }
   bool refuses_second_session() const override { return config_.pauses_minority(); }
   bool sessions_are_missing(const std::string& node) const override { return is_missing && is_missing(node); }
+  bool admits_page(std::size_t bytes) override { return !has_room_for || has_room_for(bytes); }
   bool everybody_runs() const override { return cluster_.everybody_runs(); }
   cluster::RowStamp next_stamp(Now now) override { return cluster_.row_stamp(now); }
   void observe(cluster::RowStamp stamp) override { cluster_.observe(stamp); }

@@ -152,7 +152,8 @@ bool WorkerSessions::stream_queue(SessionExport& m) {
   const Step step = worker_.broker.transfer().next_page(m.client_id, page, m.bytes_max);
   if (step == Step::reading) put_off(m);
   if (step == Step::page || step == Step::cancelled)
-    worker_.ports.to_control(BacklogPageRead{m.client_id, std::move(page)});
+    worker_.ports.to_control(BacklogPageRead{m.client_id, std::move(page),
+                                             worker_.broker.transfer().backlogs().last_page_bytes()});
   return step == Step::complete;
 }
 

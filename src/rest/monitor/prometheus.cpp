@@ -110,6 +110,8 @@ void add_durable_sessions(Exposition& page, const node::ControlStats& stats) {
   page.counter("meshmq_replay_timeouts_total",
                "Times that sessions resumed before all buffered messages had arrived (cluster.replay_wait)",
                stats.replay_timeouts);
+  page.counter("meshmq_backlogs_refused_total",
+               "Backlogs of other nodes that were refused for lack of disk space", stats.backlogs_refused);
   page.counter("meshmq_session_store_dedup_overflow_total",
                "IDs of QoS 2 messages that were erased from the disk early, at its limit",
                stats.stored_ids_overflow);

@@ -92,6 +92,7 @@ void CleanStop::advance(Now now) {
     on_clients_gone();
     handover_.begin(config_.handover_wait, now);
   }
+  if (stage_ == Stage::handover) handover_.abandon_slow_copies(now);
   if (stage_ == Stage::handover && handover_.advance(now)) stage_ = Stage::hints;
   if (stage_ == Stage::hints &&
       (hand_over_hints(now) || since_ + config_.handover_wait + hints_wait <= now.mono))

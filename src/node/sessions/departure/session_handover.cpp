@@ -32,7 +32,8 @@ void SessionHandover::list() {
   for (const std::string& client_id : client_ids) {
     if (scope_ != Scope::all && !broker::is_lane(client_id) && !is_promoted(moves_.row_of(client_id).stamp))
       continue;
-    if (const std::size_t attempt = refusals(client_id); attempt < tries_max)
+    if (const std::size_t attempt = refusals(client_id);
+        attempt < tries_max && !abandoned_.contains(client_id))
       offers_.add({.client_id = client_id, .attempt = attempt, .urgent = preferred_.contains(client_id)});
   }
 }
@@ -51,6 +52,20 @@ void SessionHandover::report(Now now) {
   if (now.mono < next_report_) return;
   next_report_ = now.mono + report_interval;
   log_.warning("Handed over {} sessions, {} remain", moved(), moves_.session_count());
+}
+
+void SessionHandover::abandon_slow_copies(Now now) {
+  if (forecast_.observe(moves_.copy_progress(), now.mono)) {
+    const std::size_t before = abandoned_.size();
+    for (std::string& client_id : forecast_.hopeless(moves_.backlog_copies(), deadline_ - now.mono)) {
+      offers_.forget(client_id);
+      abandoned_.insert(std::move(client_id));
+    }
+    if (abandoned_.size() != before)
+      log_.warning("{} backlogs cannot be copied within cluster.handover_wait, and stay on this node",
+                   abandoned_.size() - before);
+  }
+  for (const std::string& client_id : abandoned_) moves_.cancel_offered(client_id, now);
 }
 
 bool SessionHandover::advance(Now now) {

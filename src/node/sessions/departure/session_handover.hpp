@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
 #include <unordered_set>
 #include <vector>
@@ -37,6 +38,8 @@ class SessionHandover {
   }
   /// For no longer than `wait`.
   void begin(Duration wait, Now now, Scope scope = Scope::all);
+  /// For a node that keeps its disk; to be polled. Backlogs that cannot arrive in time stay here.
+  void abandon_slow_copies(Now now);
   /// True: finished or timed out. The remaining sessions stay here.
   [[nodiscard]] bool advance(Now now);
   std::size_t moved() const { return offers_.moved(); }
@@ -51,6 +54,8 @@ class SessionHandover {
   SessionMoves& moves_;
   Logger log_;
   SessionOffers offers_;
+  CopyForecast forecast_;
+  std::set<std::string> abandoned_;
   std::unordered_set<std::string> preferred_;
   std::map<std::string, std::size_t> refused_;  ///< offers that were not accepted, by client id
   Scope scope_ = Scope::all;

@@ -39,6 +39,10 @@ class SessionOffers {
   void add(Offer offer) { waiting_.push_back(std::move(offer)); }
   /// Offers that were made stay open.
   void cancel() { waiting_.clear(); }
+  /// Stops waiting for an open offer.
+  void forget(const std::string& client_id) {
+    std::erase_if(open_, [&](const Offer& offer) { return offer.client_id == client_id; });
+  }
   /// Closes the offers that have ended, and returns those that were declined.
   std::vector<Offer> collect(Now now);
   void send(Now now);

@@ -138,6 +138,7 @@ class IncomingMoves {
   void remove_claimant(Claims::iterator it, const Claimant& claimant, Now now);
   void end_claim(Claims::iterator it, Now now);
   void discard_unclaimed_backlogs();
+  void refuse_backlog(Claims::iterator it, const MoveId& move, Now now);
   /// A node that can be reached has the session, or a replica of it.
   bool is_within_reach(const std::string& client_id, const Claim& claim);
   void refuse_waiters(const std::string& client_id, Claim& claim);

@@ -11,6 +11,8 @@
 namespace meshmq::node {
 
 void Merges::tick(Now now) {
+  for (; !postponed_.empty() && postponed_.front().first <= now.mono; postponed_.pop_front())
+    check(postponed_.front().second);
   for (auto it = unreachable_.begin(); it != unreachable_.end();) {
     const bool back = context_.ports.running(it->first);
     if (back) unchecked_.merge(it->second);

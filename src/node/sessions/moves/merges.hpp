@@ -33,11 +33,17 @@ class Merges {
                              Now now);
   bool end_promotion(Budget& budget, Now now);
 
+  /// As check(), after a pause in which a disk may gain space.
+  void check_later(const std::string& client_id, Now now) {
+    postponed_.emplace_back(now.mono + std::chrono::seconds(30), client_id);
+  }
+
  private:
   /// False: the session is moving; try again later.
   bool claim_duplicates(const std::string& client_id, Now now);
 
   MoveContext& context_;
+  std::deque<std::pair<TimePoint, std::string>> postponed_;
   std::set<std::string> unchecked_;
   std::vector<std::string> claimed_;  ///< client ids whose older sessions are being requested
   std::map<std::string, std::set<std::string>> unreachable_;  ///< client ids, by the node that is down

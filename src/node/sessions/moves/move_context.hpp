@@ -65,6 +65,8 @@ class SessionMovesPorts {
   virtual bool refuses_second_session() const { return false; }
   /// The node is absent, and its durable sessions have not failed over.
   virtual bool sessions_are_missing(const std::string&) const { return false; }
+  /// The disks of this node and its replicas have room for one more page of a backlog.
+  virtual bool admits_page(std::size_t /*bytes*/) { return true; }
   /// No member is unreachable.
   virtual bool everybody_runs() const = 0;
   virtual RowStamp next_stamp(Now now) = 0;

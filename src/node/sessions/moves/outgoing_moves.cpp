@@ -158,6 +158,7 @@ void OutgoingMoves::handle(SessionExported& m, Now now) {
   if (!m.snapshot) context_.directory.unregister_session(m.client_id);
   if (out.phase == Phase::asked && m.snapshot && send_snapshot(out.to, *m.snapshot)) {
     out.phase = Phase::sent;
+    ++progress_.snapshots;
     out.awaits_commit = m.durable && context_.ports.confirms_commits(out.to.node);
     out.since = now.mono;
     queue_.sent(m.client_id, m.snapshot->size(), now);
@@ -201,6 +202,7 @@ void OutgoingMoves::handle(const BacklogPageRead& m, Now now) {
     return cancel_stream(it, now);
   out.phase = Phase::streaming;
   out.streams = true;
+  out.page_bytes = std::max(m.queue_bytes, m.page.size());
   out.since = now.mono;
   out.bytes = std::max(out.bytes, m.page.size());
   queue_.sent(m.client_id, m.page.size(), now);
@@ -210,8 +212,31 @@ void OutgoingMoves::handle(const BacklogPageRead& m, Now now) {
 void OutgoingMoves::handle(const std::string& node, const wire::BacklogStored& f, Now now) {
   const auto it = export_of({node, f.request});
   if (it == exports_.end() || it->second.phase != Phase::streaming) return;
+  it->second.copied_bytes += it->second.page_bytes;
+  progress_.page_bytes += it->second.page_bytes;
   queue_.confirmed(it->first, now);
   enqueue(it, now);
+}
+
+std::vector<BacklogCopy> OutgoingMoves::backlog_copies() const {
+  std::vector<BacklogCopy> copies;
+  for (const auto& [client_id, out] : exports_) {
+    if (!out.has_left() && out.copied_bytes < out.bytes)
+      copies.push_back({client_id, out.to.node, out.bytes - out.copied_bytes});
+  }
+  return copies;
+}
+
+void OutgoingMoves::cancel_offered(const std::string& client_id, Now now) {
+  const auto it = exports_.find(client_id);
+  if (it == exports_.end()) return;
+  const Export& out = it->second;
+  if (out.awaited || out.departure != broker::Departure::offline) return;
+  if (out.phase != Phase::queued && out.phase != Phase::streaming) return;
+  context_.log.mark(marks::backlog_abandoned);
+  // The requester then discards its pages, and asks again if a client has connected there meanwhile.
+  context_.answer(out.to.node, out.to.request, Outcome::superseded);
+  cancel_stream(it, now);
 }
 
 void OutgoingMoves::cancel_stream(Exports::iterator it, Now now) {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "broker/session/moving.hpp"
+#include "node/sessions/moves/copy_forecast.hpp"
 #include "node/sessions/moves/export_queue.hpp"
 #include "node/sessions/moves/move_context.hpp"
 
@@ -53,6 +54,10 @@ class OutgoingMoves {
   bool closing() const { return closing_; }
   void offer(const std::string& client_id, const std::string& node);
   void take_back_all();
+  /// Ends the copy of an offered session, unless a client waits for it or its worker is about to answer.
+  void cancel_offered(const std::string& client_id, Now now);
+  std::vector<BacklogCopy> backlog_copies() const;
+  CopyProgress progress() const { return progress_; }
 
   // --- from the other parts
   enum class Recall : std::uint8_t {
@@ -108,8 +113,10 @@ class OutgoingMoves {
     std::uint64_t flush_barrier = 0;  ///< the entry of a durable session stays until this one has passed
     bool streams = false;             ///< a page has been sent
     bool replaces_will = false;
-    bool awaited = false;   ///< a client has asked for the session since it was offered
-    std::size_t bytes = 0;  ///< of a session that has been measured
+    bool awaited = false;        ///< a client has asked for the session since it was offered
+    std::size_t bytes = 0;       ///< of a session that has been measured
+    std::size_t page_bytes = 0;  ///< of the last page
+    std::size_t copied_bytes = 0;
 
     bool has_left() const { return phase >= Phase::sent; }
   };
@@ -140,6 +147,7 @@ class OutgoingMoves {
   MoveContext& context_;
   Exports exports_;
   ExportQueue queue_;
+  CopyProgress progress_;
   TimePoint progress_reported_at_{};
   std::map<MoveId, std::string> clients_;
   /// Adopted moves and the flush barriers that they wait for, in order.

@@ -95,6 +95,7 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   bool accepts_offers() const { return !declines_offers_ && !outgoing_.closing() && !outgoing_.suspended(); }
   /// Asks a running node to take over an offline session.
   void offer(const std::string& client_id, const std::string& node) { outgoing_.offer(client_id, node); }
+  void cancel_offered(const std::string& client_id, Now now) { outgoing_.cancel_offered(client_id, now); }
   /// For when no node can be reached any more: takes back the sessions whose move is unconfirmed, and ends
   /// all other forwarding entries.
   void take_back_all() { outgoing_.take_back_all(); }
@@ -132,6 +133,8 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   bool is_saturated(const std::string& node) const { return outgoing_.is_saturated(node); }
   /// Its queue is being copied to its new owner, or waits for its turn.
   bool is_streaming(const std::string& client_id) const { return outgoing_.is_streaming(client_id); }
+  std::vector<BacklogCopy> backlog_copies() const { return outgoing_.backlog_copies(); }
+  CopyProgress copy_progress() const { return outgoing_.progress(); }
   /// Including those that are leaving.
   std::size_t session_count() const { return directory_.own_sessions().size(); }
   std::size_t leaving_count() const { return outgoing_.size(); }

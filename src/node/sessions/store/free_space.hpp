@@ -22,6 +22,10 @@ struct FreeSpace {
     if (has_reserve && backlog < 16 * megabyte) return 0;
     return std::min({backlog, 64 * megabyte + backlog / 16, needed_max});
   }
+  /// A copy must end well before publishers are refused, because this figure lags behind the disk.
+  bool has_room_for_page(std::uint64_t page, std::uint64_t backlog) const {
+    return bytes >= std::min(needed_for(backlog + page) / 2 * 3 + 4 * page, plenty / 8 * 7);
+  }
   /// Whether the change is worth telling other nodes.
   bool differs_from(const FreeSpace& told) const {
     const auto [less, more] = std::minmax(bytes, told.bytes);

@@ -62,12 +62,24 @@ StoreLimit::Pressure StoreLimit::pressure() const {
   return worst;
 }
 
+bool StoreLimit::admits_page(std::size_t bytes) {
+  const std::uint64_t backlog = journal_.message_bytes() - journal_.repeated_bytes();
+  const auto lacks_room = [&](const std::string& node) {
+    const auto space = space_.of_peers().find(node);
+    return space != space_.of_peers().end() && !space->second.has_room_for_page(bytes, backlog);
+  };
+  refuses_pages_ =
+      !own_space().has_room_for_page(bytes, backlog) || std::ranges::any_of(replica_nodes(), lacks_room);
+  if (refuses_pages_) ++refused_pages_;
+  return !refuses_pages_;
+}
+
 void StoreLimit::write_rows(Now now) {
   const FreeSpace own = own_space();
   space_.announce(own);
   // Refused publishers cause no write that would reveal new space, here or on a replica node.
   journal_.disk().set_probing(own.bytes < FreeSpace::plenty &&
-                              (any_refused_ || pressure_.level != Level::room));
+                              (any_refused_ || refuses_pages_ || pressure_.level != Level::room));
   if (unanswered_ != 0) return;
   Pressure current = pressure();
   const bool worsened = current.free_bytes < pressure_.free_bytes / 4 * 3;

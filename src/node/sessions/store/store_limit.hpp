@@ -27,6 +27,9 @@ class StoreLimit final : public ControlPart {
   void set_full_lanes(std::vector<std::string> lanes);
   /// The same for declared queues.
   void set_full_queues(std::vector<std::string> filters);
+  /// Whether a page of another node's backlog leaves the disk margin free, here and on the replica nodes.
+  bool admits_page(std::size_t bytes);
+  std::uint64_t refused_pages() const { return refused_pages_; }
   void handle(LongQueuesListed& m, Now now);
   FrameOwner frames() const override { return FrameOwner::store_limit; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
@@ -64,6 +67,8 @@ class StoreLimit final : public ControlPart {
   bool drops_qos0_ = false;   ///< as the workers know it
   bool any_refused_ = false;  ///< on behalf of any node
   TimePoint next_look_{};
+  std::uint64_t refused_pages_ = 0;
+  bool refuses_pages_ = false;
   std::size_t unanswered_ = 0;
   bool measuring_ = false;  ///< the workers are asked for the longest queue, not yet for filters
   broker::LongQueues listed_;
