@@ -50,5 +50,63 @@ TEST_F(NarrowHints, OnlyMessagesForAProvisionalNodeAreStoredAndRefused) {
   EXPECT_EQ(std::ssize(replayed_to(c)), accepted);
 }
 
+/// Node b has returned to two hints, and the routes of c are known.
+class Bystander : public NarrowHints {
+ protected:
+  Bystander() {
+    routes.add("u", b.slot);
+    lose_b();
+    publish("u");
+    publish("t");
+    commit();
+    connect(b);
+    placement.known_routes.insert(b.slot);
+    placement.known_routes.insert(c.slot);
+  }
+
+  std::ptrdiff_t hints_left() {
+    wait(Duration(200));
+    commit();
+    return rows(broker::RowKind::hint);
+  }
+
+  SessionPlacement placement{.replay_targets = {b.slot, c.slot}};
+};
+
+TEST_F(Bystander, GetsNoHintButMustRespond) {
+  place(placement);
+  EXPECT_EQ(replayed_to(b).size(), 2U);
+  EXPECT_EQ(hints_left(), 2);
+  EXPECT_TRUE(replayed_to(c).empty());
+  EXPECT_EQ(hints_left(), 0);
+}
+
+TEST_F(Bystander, TakesPartWhileItsRoutesAreInDoubt) {
+  placement.known_routes.erase(c.slot);
+  place(placement);
+  EXPECT_EQ(replayed_to(c).size(), 2U);
+}
+
+TEST_F(Bystander, GetsAllHintsIfARouteAppearsBeforeTheyAreErased) {
+  place(placement);
+  EXPECT_TRUE(replayed_to(c).empty());
+  routes.add("t", c.slot);
+  exchange_frames(b);
+  EXPECT_EQ(hints_left(), 2);
+  EXPECT_EQ(replayed_to(c).size(), 2U);
+  EXPECT_EQ(hints_left(), 0);
+}
+
+TEST_F(Bystander, AnOverdueBarrierRepeatsOnlyAReplayThatIsStuck) {
+  routes.add("t", c.slot);
+  place(placement);
+  EXPECT_EQ(replayed_to(c).size(), 2U);
+  tell(RepeatReplay{b.slot});
+  EXPECT_EQ(replayed_to(c).size(), 2U);
+  EXPECT_EQ(replayed_to(b).size(), 2U);
+  tell(RepeatReplay{b.slot});
+  EXPECT_TRUE(replayed_to(c).empty());
+}
+
 }  // namespace
 }  // namespace meshmq::node

@@ -28,7 +28,8 @@ WorkerRouting::WorkerRouting(const WorkerContext& worker, std::uint64_t incarnat
     : worker_(worker),
       routes_(routes),
       links_(worker.config, worker.self, incarnation, worker.ports, worker.log),
-      hint_replay_(worker, incarnation, links_, outboxes_, std::bind_front(&WorkerRouting::offer_here, this)),
+      hint_replay_(worker, incarnation, routes, links_, outboxes_,
+                   std::bind_front(&WorkerRouting::offer_here, this)),
       shared_(worker.config, Slot(worker.self.value), routes, *this, seed) {}
 
 // ---------------------------------------------------------------- from this worker's clients

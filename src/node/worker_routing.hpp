@@ -71,6 +71,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const PlacementChanged& m, Now now);
   void handle(const ExpectStragglers& m, Now) { hint_replay_.unflushed().expect(m.round); }
   void handle(HintsInherited& m, Now now);
+  void handle(const RepeatReplay& m, Now now) { hint_replay_.repeat_beside(m.slow, now); }
   void handle(const HandOverHints& m, Now now) { handover_.begin(m, now); }
   void handle(const DiscardRestored& m, Now now);
 

@@ -483,12 +483,13 @@ void Replicator::damage_for_test(const std::string& node, std::string_view filte
         {.table = LogEntry::Table::routes, .add = false, .key = std::string(filter), .value = {}});
 }
 
+void Replicator::commit_routes() {
+  if (std::exchange(routes_changed_, false)) routes_.commit();
+}
+
 bool Replicator::end_of_turn() {
   const bool has_stale_rows = erase_stale_rows();
-  if (routes_changed_) {
-    routes_changed_ = false;
-    routes_.commit();
-  }
+  commit_routes();
   if (next_snapshot_) continue_snapshot();
   send_entries();
   bool again = has_stale_rows || next_snapshot_ != nullptr;

@@ -93,6 +93,8 @@ class Replicator {
   /// commit, so that rows written without knowledge of the routes precede it. Returns true if one is pending,
   /// or work in slices remains: call again after the pending events are handled.
   [[nodiscard]] bool end_of_turn();
+  /// Shows the workers the routes that have changed in this turn, without waiting for its end.
+  void commit_routes();
   void tick(Now now);
 
   // --- verification

@@ -183,6 +183,10 @@ struct AssignWills {
 struct ExpectDuplicates {
   std::vector<std::uint64_t> ids;
 };
+/// See HintReplay::repeat_beside().
+struct RepeatReplay {
+  cluster::Slot slow;
+};
 /// See UnflushedPeers.
 struct ExpectStragglers {
   std::uint64_t round = 0;
@@ -209,6 +213,8 @@ struct SessionPlacement {
   bool promoting_here = false;
   /// Running nodes that have all routes of their sessions, but will discard those sessions after a failover.
   std::vector<cluster::Slot> provisional{};
+  /// The replay targets whose routes are beyond doubt. They need only the hints that match those routes.
+  cluster::SlotSet known_routes{};
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };

@@ -549,7 +549,7 @@ using ToWorker =
           SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers,
           CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited,
           DiscardRestored, HoldForRestored, AssignWills, KeepExpired, ProcessesChanged, ExpectDuplicates,
-          ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
+          ExpectStragglers, PlacementChanged, RepeatReplay, ListLongQueues, StageBacklog, DiscardBacklog,
           CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, PauseClients,
           QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues, CommandsDone>;
 

@@ -23,6 +23,7 @@ enum class Repetition : std::uint8_t { none, for_wave, for_all };
 Repetition repetition_after(SessionPlacement before, const SessionPlacement& after) {
   before.replica_nodes = after.replica_nodes;
   before.holds_commits = after.holds_commits;
+  before.known_routes = after.known_routes;
   if (!after.promoting) return before == after ? Repetition::none : Repetition::for_all;
   // A promotion slows its node down, whose links then seem to break and heal. Its end repeats the offers.
   before.stale_routes = after.stale_routes;
@@ -96,6 +97,43 @@ bool HintReplay::all_have_committed() const {
          });
 }
 
+/// A session may have moved to a bystander since the hints were matched.
+bool HintReplay::may_erase(Now now) {
+  if (!placement_->complete || !all_have_committed()) return false;
+  bool has_joined = false;
+  for (auto& [node, pass] : passes_) {
+    if (enlist(node, pass, outboxes_.of(node).first_number(), pass.next, now)) has_joined = true;
+  }
+  if (has_joined) worker_.log.mark(marks::replay_joined_late);
+  return !has_joined;
+}
+
+bool HintReplay::enlist(const std::string& node, Pass& pass, std::uint64_t first, std::uint64_t end,
+                        Now now) {
+  const SessionPlacement& known = *placement_;
+  if (first == end || pass.participants.size() == known.replay_targets.size()) return false;
+  const Outbox& box = outboxes_.of(node);
+  cluster::SlotSet routed;
+  cluster::RouteMatch match;
+  for (std::uint64_t number = first; number < end; ++number) {
+    if (number != first && box.topic(number) == box.topic(number - 1)) continue;
+    match.clear();
+    routes_.match(box.topic(number), match);
+    routed.unite(match.slots);
+    routed.unite(match.away);
+  }
+  std::vector<Slot> joining = known.replay_targets;
+  std::erase_if(joining, [&](Slot slot) {
+    const bool is_bystander = known.known_routes.contains(slot) && !routed.contains(slot) &&
+                              links_.usable(slot) && links_.node_of(slot) != node;
+    return is_bystander || std::ranges::count(pass.participants, slot) != 0;
+  });
+  if (joining.empty()) return false;
+  repeat_pass(node, pass, joining, false, now);
+  pass.participants.insert(pass.participants.end(), joining.begin(), joining.end());
+  return true;
+}
+
 /// When nodes pause one after another, sessions resume while a former owner is still missing. They order only
 /// the hints that they have by then.
 bool HintReplay::is_being_collected(const std::string& node, const Outbox& box) const {
@@ -110,7 +148,7 @@ void HintReplay::advance(const std::function<bool(const std::string&)>& has_all,
   const SessionPlacement& known = *placement_;
   const std::vector<Slot> resumed = backpressure_.take_resumed();
   for (const Slot slot : resumed) resume_deferred(slot, now);
-  const bool done = known.complete && all_have_committed();
+  const bool done = may_erase(now);
   for (auto& [node, box] : outboxes_.all()) {
     if (box.first_number() == box.end_number()) continue;
     Pass& pass = passes_.try_emplace(node, Pass{box.first_number()}).first->second;
@@ -134,7 +172,28 @@ void HintReplay::send_barrier(Slot slot, const Envelope& barrier) {
 /// All outboxes at once, since the acknowledgement of a link's last batch stands for all of them.
 void HintReplay::resume_deferred(Slot slot, Now now) {
   if (std::ranges::count(placement_->replay_targets, slot) == 0) return;
-  for (const auto& [node, pass] : passes_) repeat_pass(node, pass, {slot}, false, now);
+  for (const auto& [node, pass] : passes_) {
+    const bool takes_part = std::ranges::count(pass.participants, slot) != 0;
+    takes_part ? repeat_pass(node, pass, {slot}, false, now)
+               : offer(HintBatch(now.wall).envelope(), {slot}, false, now);
+  }
+}
+
+void HintReplay::repeat_beside(Slot slow, Now now) {
+  const auto last = last_offers_.find(slow);
+  if (last == last_offers_.end() || !links_.usable(slow) ||
+      last->second < links_.sender(slow).first_unacknowledged())
+    return;
+  for (const Slot slot : placement_->replay_targets) {
+    if (slot != slow) backpressure_.repeat(slot);
+  }
+  for (auto& [node, pass] : passes_) {
+    std::vector<Slot> others = pass.participants;
+    if (std::erase(others, slow) == 0) continue;
+    worker_.log.mark(marks::replay_repeated_for_move);
+    repeat_pass(node, pass, others, true, now);
+    enlist(node, pass, outboxes_.of(node).first_number(), pass.next, now);
+  }
 }
 
 void HintReplay::repeat_pass(const std::string& node, const Pass& pass, const std::vector<Slot>& peers,
@@ -148,8 +207,16 @@ void HintReplay::continue_pass(const std::string& node, Outbox& box, Pass& pass,
   const SessionPlacement& known = *placement_;
   if (std::exchange(pass.wave_waits, false))
     repeat_pass(node, pass, known.promoting_peers, known.promoting_here, now);
+  if (pass.next == box.end_number()) return;
+  enlist(node, pass, pass.next, box.end_number(), now);
   while (pass.next < box.end_number())
-    offer(next_batch(node, box, pass.next, box.end_number(), now), known.replay_targets, true, now);
+    offer(next_batch(node, box, pass.next, box.end_number(), now), pass.participants, true, now);
+  // A bystander confirms an empty batch, because the routes of a silent node prove nothing.
+  for (const Slot slot : known.replay_targets) {
+    if (std::ranges::count(pass.participants, slot) != 0) continue;
+    worker_.log.mark(marks::bystander_spared);
+    offer(HintBatch(now.wall).envelope(), {slot}, false, now);
+  }
 }
 
 Envelope HintReplay::next_batch(const std::string& node, Outbox& box, std::uint64_t& next, std::uint64_t end,

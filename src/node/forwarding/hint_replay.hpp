@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/routing/routes.hpp"
 #include "node/contract/control_message.hpp"
 #include "node/contract/worker_context.hpp"
 #include "node/forwarding/forward_links.hpp"
@@ -18,16 +19,19 @@
 
 namespace meshmq::node {
 
-/// A session may fail over or move while a hint waits for its node. The hint is therefore also offered to all
-/// nodes once that node's sessions run somewhere, and sessions accept it by their FormerOwners. It stays on
-/// disk until all nodes have committed it while every session was reachable. Thread rule: one owner.
+/// A session may fail over or move while a hint waits for its node. The hint is therefore replayed once
+/// that node's sessions run somewhere, and sessions accept it by their FormerOwners. A node takes part in the
+/// replay of an outbox if a hint matches its routes, or if those are in doubt. It then gets all of the outbox,
+/// so that the numbers have no gaps. A hint stays on disk until all participants have committed it while every
+/// session was reachable. Thread rule: one owner.
 class HintReplay {
  public:
   /// `deliver_here` gives an envelope to this node's workers; true: committed_here() follows.
-  HintReplay(const WorkerContext& worker, std::uint64_t incarnation, ForwardLinks& links, Outboxes& outboxes,
-             std::function<bool(const Envelope&)> deliver_here)
+  HintReplay(const WorkerContext& worker, std::uint64_t incarnation, const cluster::RouteReader& routes,
+             ForwardLinks& links, Outboxes& outboxes, std::function<bool(const Envelope&)> deliver_here)
       : worker_(worker),
         incarnation_(incarnation),
+        routes_(routes),
         links_(links),
         outboxes_(outboxes),
         deliver_here_(std::move(deliver_here)),
@@ -63,6 +67,9 @@ class HintReplay {
   void advance(const std::function<bool(const std::string&)>& has_all, Now now);
   /// Sends a flush barrier to another node, behind every replay that is due for it.
   void send_barrier(Slot slot, const Envelope& barrier);
+  /// Sessions have left the node in `slow`, which is about to stop relaying to them. Hints that are still on
+  /// its link would miss them, so the other nodes get those again.
+  void repeat_beside(Slot slow, Now now);
   void committed_here() { --uncommitted_here_; }
   /// Drops the barriers held for this node, whose next process would mistake them for its own rounds.
   void peer_down(Slot slot) { backpressure_.take_barriers(slot); }
@@ -77,8 +84,9 @@ class HintReplay {
  private:
   /// The replay of one outbox since the placement changed.
   struct Pass {
-    std::uint64_t next = 0;   ///< all nodes were offered the hints before this number
+    std::uint64_t next = 0;   ///< the participants were offered the hints before this number
     bool wave_waits = false;  ///< the nodes that promote need those again
+    std::vector<Slot> participants{};
   };
 
   /// See broker::HintNumber.
@@ -90,6 +98,9 @@ class HintReplay {
   std::uint64_t run_of(const ReceivedHints& received);
   void update_located();
   bool is_being_collected(const std::string& node, const Outbox& box) const;
+  /// Adds the nodes that need one of the hints from `first` to before `end`. True: there were some.
+  bool enlist(const std::string& node, Pass& pass, std::uint64_t first, std::uint64_t end, Now now);
+  bool may_erase(Now now);
   void resume_deferred(Slot slot, Now now);
   void continue_pass(const std::string& node, Outbox& box, Pass& pass, Now now);
   void repeat_pass(const std::string& node, const Pass& pass, const std::vector<Slot>& peers, bool here,
@@ -105,6 +116,7 @@ class HintReplay {
 
   const WorkerContext worker_;
   const std::uint64_t incarnation_;
+  const cluster::RouteReader& routes_;
   ForwardLinks& links_;
   Outboxes& outboxes_;
   std::function<bool(const Envelope&)> deliver_here_;

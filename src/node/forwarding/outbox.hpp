@@ -73,6 +73,9 @@ class Outbox {
   std::uint64_t end_number() const { return first_number_ + replay_.size(); }
   /// Returns the hint as sessions receive it, and marks it as offered.
   broker::JournalHint offer(std::uint64_t number);
+  std::string_view topic(std::uint64_t number) const {
+    return replay_[number - first_number_]->hint.message->topic();
+  }
   /// Returns nullptr if the message is not in this outbox.
   Recipients* find_recipients(const mqtt::Message& message);
   const Recipients& recipients(std::uint64_t number) const {

@@ -14,6 +14,7 @@ void note_promotion(const ReplicationContext& context, const std::string& node, 
     found.promoting_here = true;
   } else if (const auto slot = context.cluster.slot_of(node)) {
     found.promoting_peers.push_back(*slot);
+    found.known_routes.erase(*slot);
   }
 }
 
@@ -73,8 +74,11 @@ void SessionReplication::locate_running(const std::string& node, SessionPlacemen
   if (!is_self) found.replay_targets.push_back(*context_.cluster.slot_of(node));
   const replica_wire::Report* report = replica_reports_.report_of(node);
   if (report != nullptr && report->settled && !replica_reports_.is_contested(node) &&
-      (is_self || context_.cluster.replicator().in_sync_with(node)))
+      (is_self || context_.cluster.replicator().in_sync_with(node))) {
+    if (!is_self && std::ranges::count(found.partitioned, node) == 0)
+      found.known_routes.insert(found.replay_targets.back());
     return;
+  }
   found.missing.push_back(node);
   // Every message is stored as a hint for a node with stale routes, so that state must not last.
   const bool may_discard = report != nullptr && !report->settled && replica_reports_.is_being_promoted(node);

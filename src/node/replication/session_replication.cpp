@@ -267,6 +267,11 @@ void SessionReplication::review(Now now) {
   }
   if (context_.changed) report();
   if (SessionPlacement found = placement(now); found != told_) {
+    // Workers must see the routes before they rely on them.
+    const auto is_news = [&](Slot slot) {
+      return found.known_routes.contains(slot) && !(told_ && told_->known_routes.contains(slot));
+    };
+    if (std::ranges::any_of(found.replay_targets, is_news)) context_.cluster.replicator().commit_routes();
     told_ = std::move(found);
     tell_workers(context_.ports, context_.config.workers,
                  PlacementChanged{std::make_shared<const SessionPlacement>(*told_)});

@@ -116,6 +116,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   void expect_stragglers(std::uint64_t round) override {
     tell_workers(ports_, config_.workers, ExpectStragglers{round});
   }
+  void barrier_is_overdue() override { flush_barriers_.announce_overdue(); }
   bool refuses_second_session() const override { return config_.pauses_minority(); }
   bool sessions_are_missing(const std::string& node) const override { return is_missing && is_missing(node); }
   bool admits_page(std::size_t bytes) override { return !has_room_for || has_room_for(bytes); }

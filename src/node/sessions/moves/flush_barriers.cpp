@@ -28,10 +28,19 @@ void FlushBarriers::begin(Now now) {
     ports_.to_worker(WorkerIndex(i), SendFlushBarrier{Slot(i), last_});
 }
 
+void FlushBarriers::announce_overdue() {
+  const std::string bytes(1, static_cast<char>(PeerFrame::barrier_overdue));
+  for (const std::string& node : cluster_.membership().others()) {
+    if (cluster_.has_feature(node, cluster::wire::feature_recovery)) (void)cluster_.send_message(node, bytes);
+  }
+}
+
 void FlushBarriers::frame(const std::string& node, std::string_view bytes, Now) {
   ByteReader r(bytes.substr(1));
   const std::uint64_t round = r.u64();
   const auto slot = cluster_.slot_of(node);
+  if (slot && static_cast<PeerFrame>(bytes.front()) == PeerFrame::barrier_overdue)
+    return tell_workers(ports_, config_.workers, RepeatReplay{*slot});
   if (!r.ok() || !slot) return;
   for (std::uint16_t i = 0; i < config_.workers; ++i)
     ports_.to_worker(WorkerIndex(i), SendFlushBarrier{*slot, round});

@@ -42,6 +42,8 @@ class FlushBarriers final : public ControlPart {
   Duration timeout() const { return config_.replay_wait; }
   /// A FlushWait has ended before this round passed.
   void note_timeout(std::uint64_t round);
+  /// See SessionMovesPorts::barrier_is_overdue().
+  void announce_overdue();
   Logger log() const { return log_; }
   std::uint64_t timeouts() const { return timeouts_; }
   void handle(const FlushBarrierPassed& m, Now now);

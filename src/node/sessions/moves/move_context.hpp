@@ -61,6 +61,8 @@ class SessionMovesPorts {
   /// Durable sessions have left while messages for them may still be in transit to this node, ahead of
   /// this round of flush barriers.
   virtual void expect_stragglers(std::uint64_t) {}
+  /// Forwarding entries will end before their flush barrier has passed: see HintReplay::repeat_beside().
+  virtual void barrier_is_overdue() {}
   /// A client whose session is unavailable is refused, and gets no new one to be merged later.
   virtual bool refuses_second_session() const { return false; }
   /// The node is absent, and its durable sessions have not failed over.

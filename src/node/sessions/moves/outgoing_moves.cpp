@@ -309,6 +309,11 @@ bool OutgoingMoves::forwarder_is_needed(Export& out, Now now) {
     if (!flushed) context_.log.mark(marks::stop_awaits_flush);
     return now.mono - out.since < MoveTimeouts::last_tail_wait;
   }
+  const bool ends_soon = now.mono - out.since >= MoveTimeouts::unflushed_tail_wait - MoveTimeouts::tail_wait;
+  if (!flushed && ends_soon && overdue_barrier_ < out.flush_barrier) {
+    overdue_barrier_ = context_.ports.request_flush_barrier() - 1;
+    context_.ports.barrier_is_overdue();
+  }
   return now.mono - out.since < (flushed ? MoveTimeouts::tail_wait : MoveTimeouts::unflushed_tail_wait);
 }
 

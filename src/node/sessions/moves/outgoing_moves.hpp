@@ -153,6 +153,7 @@ class OutgoingMoves {
   /// Adopted moves and the flush barriers that they wait for, in order.
   std::deque<std::pair<std::uint64_t, MoveId>> unflushed_;
   std::uint64_t passed_barrier_ = 0;
+  std::uint64_t overdue_barrier_ = 0;           ///< the peers know that the rounds up to this one are late
   std::map<std::string, std::string> offered_;  ///< client id -> node
   std::optional<DeferredTakeOvers> suspended_;
   bool closing_ = false;
