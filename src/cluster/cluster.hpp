@@ -77,6 +77,7 @@ class Cluster {
   /// A fenced node closes its links and accepts none. It knows that the fault is its own, so it treats the
   /// other members as stopped instead of failed, and does not autoclean them.
   void set_fenced(bool fenced);
+  bool is_fenced() const { return world_.fenced; }
   /// Applies the settings that can change at run time: intervals, timeouts, autoclean and autoheal.
   void reconfigure(const Settings& settings) {
     world_.settings.redial_min = settings.redial_min;

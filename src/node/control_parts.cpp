@@ -53,6 +53,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
                                        journal.repeated_bytes()};
           },
           [this](TrimSurplus request) { tell_workers(ports, config.workers, request); }),
+      stopped(cluster, routes, hash_mix(seed, 5)),
       restoring(config, ports, cluster, durable, sessions.shutdown_snapshots(), journal, copies, quarantine,
                 log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),
@@ -95,6 +96,8 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
 }
 
 void ControlParts::connect_recovery() {
+  stopped.knows_routes = std::bind_front(&SessionReplication::knows_routes, &copies);
+  copies.supplied_incarnation = std::bind_front(&StoppedMembers::supplied_incarnation, &stopped);
   sessions.has_room_for = std::bind_front(&StoreLimit::admits_page, &store_limit);
   journal.hints_may_exist = [this] { return recovery.hints_may_exist(); };
   subscribes.own_routes().defers_removals = [this] { return copies.keeps_routes(); };

@@ -71,7 +71,7 @@ struct ControlParts {
 
   /// In the order of the calls. Also used to dispatch the workers' messages.
   auto all() {
-    return std::tie(clean_stop, events, profiles, restoring, meetings, recovery, journal, copies,
+    return std::tie(clean_stop, events, profiles, restoring, stopped, meetings, recovery, journal, copies,
                     surplus_limit, store_limit, integration, opening, access, dynsec, admissions, reviews,
                     settings, watches, sessions, subscribes, flush_barriers, calls, queries, wills,
                     evacuation, discovery, disk, quarantine, submissions, messages, operator_writes, quotas,
@@ -138,7 +138,8 @@ struct ControlParts {
   DiskFence disk_fence{config, ports, cluster, journal, copies, log};
   SurplusLimit surplus_limit;
   StoreLimit store_limit{config, ports, cluster, journal, surplus_limit};
-  FirstMeetings meetings{config, ports, cluster};
+  StoppedMembers stopped;
+  FirstMeetings meetings{config, ports, cluster, stopped};
   Profiles profiles{config, cluster, sessions.moves().directory(), alarms};
 
   // --- start and shutdown

@@ -50,6 +50,21 @@ TEST_F(NarrowHints, OnlyMessagesForAProvisionalNodeAreStoredAndRefused) {
   EXPECT_EQ(std::ssize(replayed_to(c)), accepted);
 }
 
+TEST_F(NarrowHints, SuppliedFiltersDecideWhatIsStoredForAnUnmetMember) {
+  const auto filters = std::make_shared<cluster::RouteTable>();
+  filters->set_live(Slot(0), true);
+  filters->add("away/+", Slot(0));
+  tell(UnmetMembers{{"d@h"}, {{"d@h", filters}}});
+  place({.complete = false, .missing = {"d@h"}});
+  EXPECT_TRUE(is_accepted("local"));
+  EXPECT_EQ(rows(broker::RowKind::hint), 0);
+  for (int i = 0; i < 100; ++i) is_accepted("away/1");
+  EXPECT_FALSE(is_accepted("away/1"));
+  EXPECT_TRUE(is_accepted("local"));
+  tell(UnmetMembers{{"d@h"}});
+  EXPECT_FALSE(is_accepted("local"));
+}
+
 /// Node b has returned to two hints, and the routes of c are known.
 class Bystander : public NarrowHints {
  protected:

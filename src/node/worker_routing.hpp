@@ -66,7 +66,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const SendFlushBarrier& m, Now now);
   void handle(JournalOpened& m, Now now);
   void handle(const RoutesRestored& m, Now now);
-  void handle(UnmetMembers& m, Now) { handoff_.set_unmet(std::move(m.nodes)); }
+  void handle(UnmetMembers& m, Now) { handoff_.set_unmet(std::move(m)); }
   void handle(const EnableWorkerAcks& m, Now now);
   void handle(const PlacementChanged& m, Now now);
   void handle(const ExpectStragglers& m, Now) { hint_replay_.unflushed().expect(m.round); }

@@ -37,7 +37,7 @@ bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& r
     worker_.log.mark(marks::group_hint_stored);
     if (is_full && !hint_replay_.sessions_are_missing()) worker_.log.mark(marks::group_hint_exceeds_limit);
   }
-  if (routes_are_unknown()) {
+  if (routes_are_unknown() && handoff_.has_unmet_for(message->topic())) {
     worker_.log.mark(marks::unknown_group_hint);
     shared_.hints().add_unmatched(message, match_, now_);
   }
@@ -65,8 +65,9 @@ void WorkerRouting::watch_hint_limit() {
 bool WorkerRouting::lacks_room_for_hints(std::string_view topic) {
   clear_match();
   routes_.peek(topic, match_);
-  const bool needs_group_hint = !match_.away_groups.empty() || routes_are_unknown();
-  return handoff_.lacks_room(match_) ||
+  const bool needs_group_hint =
+      !match_.away_groups.empty() || (routes_are_unknown() && handoff_.has_unmet_for(topic));
+  return handoff_.lacks_room(topic, match_) ||
          (needs_group_hint && shared_.hints().bytes() >= worker_.config.forward_keep_bytes);
 }
 

@@ -2,6 +2,7 @@
 // Messages between a node's threads about durable sessions.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -18,6 +19,10 @@ namespace meshmq::broker {
 struct BacklogMessage;
 struct ReplayedSession;
 }  // namespace meshmq::broker
+
+namespace meshmq::cluster {
+class RouteReader;
+}
 
 namespace meshmq::node {
 
@@ -124,6 +129,10 @@ struct EnableWorkerAcks {
 /// Members whose routes this process does not know yet: see HintedHandoff.
 struct UnmetMembers {
   std::vector<std::string> nodes;
+  /// For some of them, a peer has supplied the topics that they need: see StoppedMembers.
+  std::map<std::string, std::shared_ptr<const cluster::RouteReader>> filters{};
+
+  friend bool operator==(const UnmetMembers&, const UnmetMembers&) = default;
 };
 /// The former owner of a session waits until everything that it has sent is committed here.
 struct CommitSession {

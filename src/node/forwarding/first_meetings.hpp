@@ -10,6 +10,7 @@
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/ports.hpp"
+#include "node/forwarding/stopped_members.hpp"
 
 namespace meshmq::node {
 
@@ -17,8 +18,8 @@ namespace meshmq::node {
 /// the paused node. Thread rule: one owner.
 class FirstMeetings final : public ControlPart {
  public:
-  FirstMeetings(const Config& config, ControlPorts& ports, cluster::Cluster& cluster)
-      : config_(config), ports_(ports), cluster_(cluster) {
+  FirstMeetings(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, StoppedMembers& stopped)
+      : config_(config), ports_(ports), cluster_(cluster), stopped_(stopped) {
     if (ports.journal_disk() != nullptr) unmet_ = cluster.membership().others();
     tell_changes();
   }
@@ -38,16 +39,20 @@ class FirstMeetings final : public ControlPart {
  private:
   /// A member that has stopped empty has no routes to miss.
   void tell_changes() {
-    std::vector<std::string> nodes = unmet_;
-    std::erase_if(nodes, [this](const std::string& node) { return cluster_.has_stopped_empty(node); });
-    if (std::exchange(told_, nodes) != nodes) tell_workers(ports_, config_.workers, UnmetMembers{told_});
+    UnmetMembers unmet{unmet_};
+    std::erase_if(unmet.nodes, [this](const std::string& node) { return cluster_.has_stopped_empty(node); });
+    for (const std::string& node : unmet.nodes) {
+      if (auto filters = stopped_.fetch(node)) unmet.filters[node] = std::move(filters);
+    }
+    if (std::exchange(told_, unmet) != unmet) tell_workers(ports_, config_.workers, told_);
   }
 
   const Config& config_;
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
+  StoppedMembers& stopped_;
   std::vector<std::string> unmet_;
-  std::vector<std::string> told_;
+  UnmetMembers told_;
   std::uint64_t pauses_ = 0;
 };
 

@@ -52,6 +52,21 @@ bool HintedHandoff::has_link(const std::string& node) const {
   return found != peers_.end() && found->second.slot.has_value();
 }
 
+bool HintedHandoff::is_unmet_for(const std::string& node, std::string_view topic) const {
+  const auto supplied = unmet_.filters.find(node);
+  if (supplied == unmet_.filters.end()) return std::ranges::count(unmet_.nodes, node) != 0;
+  cluster::RouteMatch match;
+  supplied->second->match(topic, match);
+  if (match.slots.empty()) worker_.log.mark(marks::supplied_routes_spare_hint);
+  return !match.slots.empty();
+}
+
+bool HintedHandoff::has_unmet_for(std::string_view topic) const {
+  return !hint_replay_.stale_routes().empty() ||
+         std::ranges::any_of(unmet_.nodes,
+                             [&](const std::string& node) { return is_unmet_for(node, topic); });
+}
+
 void HintedHandoff::peer_up(const PeerUp& up, Now now) {
   Peer& peer = peers_[up.node];
   if (std::exchange(peer.slot, up.slot).has_value()) return;
@@ -116,7 +131,7 @@ std::vector<RecoveryTask> HintedHandoff::tasks() const {
   return found;
 }
 
-bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
+bool HintedHandoff::lacks_room(std::string_view topic, const cluster::RouteMatch& match) const {
   const auto is_full = [this](const std::string& node) {
     return guaranteed_bytes(node) >= worker_.config.forward_keep_bytes;
   };
@@ -131,7 +146,10 @@ bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
     worker_.log.mark(marks::full_buffer_spares_others);
     return false;
   };
-  return std::ranges::any_of(unmet_, is_full) ||
+  const auto is_full_unmet = [&](const std::string& node) {
+    return is_full(node) && is_unmet_for(node, topic);
+  };
+  return std::ranges::any_of(unmet_.nodes, is_full_unmet) ||
          std::ranges::any_of(hint_replay_.stale_routes(), is_full_of_unrouted) ||
          std::ranges::any_of(peers_, is_full_destination);
 }
@@ -196,11 +214,11 @@ bool HintedHandoff::keep_for_unmet(const mqtt::MessagePtr& message, const cluste
                                    Now now) {
   if (!enabled()) return false;
   bool saved = false;
-  for (const std::string& node : unmet_) {
-    if (keep_unrouted(node, message, match, now)) saved = true;
+  for (const std::string& node : unmet_.nodes) {
+    if (is_unmet_for(node, message->topic()) && keep_unrouted(node, message, match, now)) saved = true;
   }
   for (const std::string& node : hint_replay_.partitioned()) {
-    if (std::ranges::count(unmet_, node) == 0 && keep_unrouted(node, message, match, now)) saved = true;
+    if (!is_unmet_for(node, message->topic()) && keep_unrouted(node, message, match, now)) saved = true;
   }
   for (const std::string& node : hint_replay_.stale_routes()) {
     peers_[node].unrouted_bytes += message->footprint();
@@ -273,7 +291,7 @@ void HintedHandoff::release_confirmed(const std::string& node, Peer& peer) {
 void HintedHandoff::expire_unsent(const std::string& node, Now now) {
   const WallMillis oldest =
       hint_replay_.is_guaranteed(node) ? 0 : now.wall - worker_.config.forward_keep.count();
-  const bool is_member = std::ranges::count(unmet_, node) != 0;
+  const bool is_member = std::ranges::count(unmet_.nodes, node) != 0;
   Outbox& box = outboxes_.of(node);
   while (const mqtt::Message* message = box.oldest_unconfirmed()) {
     if (is_member && oldest == 0 && message->created_at() < now.wall - worker_.config.forward_keep.count())

@@ -19,7 +19,7 @@ namespace meshmq::node {
 
 /// A message for an unreachable node may be acknowledged once it is committed in that node's Outbox, which
 /// mirrors what ForwardLinks still holds. A process does not know the routes of a member that it has not met,
-/// so every message is stored for that member. Functions that return true have written something that the
+/// so every message is stored for that member, unless a peer has supplied its filters. Functions that return true have written something that the
 /// acknowledgement must wait for. Thread rule: one owner.
 class HintedHandoff {
  public:
@@ -32,8 +32,10 @@ class HintedHandoff {
   void restore(broker::JournalHint hint);
   /// Converts the `handoff` rows of earlier versions, after the last restore().
   void convert(std::vector<broker::JournalHint> old_rows);
-  void set_unmet(std::vector<std::string> nodes) { unmet_ = std::move(nodes); }
-  bool has_unmet() const { return !unmet_.empty() || !hint_replay_.stale_routes().empty(); }
+  void set_unmet(UnmetMembers members) { unmet_ = std::move(members); }
+  bool has_unmet() const { return !unmet_.nodes.empty() || !hint_replay_.stale_routes().empty(); }
+  /// Some node may have a subscription for this topic that the route table lacks.
+  bool has_unmet_for(std::string_view topic) const;
   /// After ForwardLinks::peer_up().
   void peer_up(const PeerUp& up, Now now);
   void peer_gone(Slot slot);
@@ -49,7 +51,7 @@ class HintedHandoff {
   /// A message with this match would join such a backlog beyond cluster.forward_keep_bytes. What is
   /// stored for stale routes has that limit to itself, or a node that returns to a full backlog would stop
   /// all publishers.
-  bool lacks_room(const cluster::RouteMatch& match) const;
+  bool lacks_room(std::string_view topic, const cluster::RouteMatch& match) const;
   /// The picks of this message were withdrawn from the link.
   void erase_group_rows(Slot slot, std::uint64_t number);
 
@@ -91,6 +93,8 @@ class HintedHandoff {
   void release_confirmed(const std::string& node, Peer& peer);
   void expire_unsent(const std::string& node, Now now);
   bool has_link(const std::string& node) const;
+  /// The node is an unmet member, and is not known to do without this topic.
+  bool is_unmet_for(const std::string& node, std::string_view topic) const;
   bool is_provisional_destination(const Peer& peer, const cluster::RouteMatch& match) const;
 
   const WorkerContext worker_;
@@ -98,7 +102,7 @@ class HintedHandoff {
   Outboxes& outboxes_;
   HintReplay& hint_replay_;
   std::map<std::string, Peer> peers_;  ///< by node
-  std::vector<std::string> unmet_;
+  UnmetMembers unmet_;
   broker::DiscardCounts discards_;
 };
 

@@ -101,9 +101,11 @@ void SessionReplication::locate_absent(const std::string& node, SessionPlacement
   const bool promoted =
       !has_replica && replica_reports_.is_promoted(node) && !context_.cluster.seen_by_others(node);
   (promoted ? found.promoted : found.missing).push_back(node);
+  const std::uint64_t met = failover_.incarnation_of(node);
+  const std::uint64_t last_known = met != 0 ? met : supplied_incarnation(node);
   // Routes end with a node's membership, and are incomplete if the node returned with less data.
   const bool had_less = replica_reports_.any_replica([&](const ReplicaInfo& replica) {
-    return replica.primary == node && replica.included_by != failover_.incarnation_of(node);
+    return replica.primary == node && replica.included_by != last_known;
   });
   if (!is_member || had_less) found.stale_routes.push_back(node);
 }

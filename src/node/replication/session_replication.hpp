@@ -32,6 +32,8 @@ class SessionReplication final : public ControlPart {
 
   /// Called after a failover with the sessions that may move on to other nodes.
   std::function<void(const std::vector<std::string>& client_ids, Now)> on_movable;
+  /// See StoppedMembers.
+  std::function<std::uint64_t(const std::string& node)> supplied_incarnation;
 
   // --- start and shutdown: start_and_stop.cpp
   static bool owns(std::string_view key);
@@ -80,6 +82,7 @@ class SessionReplication final : public ControlPart {
            failover_.is_expected_back(node, now_) && context_.config.dead_node_wills != Duration(0);
   }
   bool any_durable() const { return replica_reports_.any_durable(); }
+  bool knows_routes(Slot slot) const { return told_ && told_->known_routes.contains(slot); }
   /// Whether that node has reported a working disk.
   bool has_room(const std::string& node) const {
     const replica_wire::Report* report = replica_reports_.report_of(node);
