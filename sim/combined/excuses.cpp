@@ -308,9 +308,7 @@ bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
   };
   // A delayed message is published once if the node that accepted it keeps serving, with all its links.
   const auto disturbs_owner = [&](const Outage& outage) {
-    const bool cuts_all_links =
-        (outage.kind & (Outage::partition | Outage::disk_stall)) != 0 && outage.peer.empty();
-    return cuts_all_links || entry.sent_to.contains(outage.node) || entry.sent_to.contains(outage.peer);
+    return entry.sent_to.contains(outage.node) || entry.sent_to.contains(outage.peer);
   };
   // The owner of a bridge's message is unknown, and failures of other nodes can make an owner pause.
   const bool any_outage_counts = entry.sent_to.empty() || plan_.config.pauses_minority();

@@ -29,7 +29,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       disk(store, alarms, "store_failing"),
       quarantine(cluster, store, alarms, log),
       memory(config, alarms),
-      messages(config, ports, cluster, tables, writer, store, memory, submissions, log, now),
+      messages(config, ports, cluster, tables, writer, store, memory, submissions, silence, log, now),
       subscribes(config, ports, routes, cluster, sessions.moves(), messages.retained_store(), jobs, memory,
                  log),
       listing(config, routes, cluster),
@@ -41,11 +41,11 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       access(config, tables, writer, ports, alarms, log),
       admissions(config, access, ports),
       watches(config, tables, writer, ports),
-      wills(config, ports, incarnation, submissions, cluster, sessions.moves(), log),
+      wills(config, ports, incarnation, submissions, silence, cluster, sessions.moves(), log),
       evacuation(config, ports, cluster, sessions.moves(), log),
       discovery(config, ports, cluster, log, ~seed),
       copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions,
-             flush_barriers, recovery, alarms),
+             flush_barriers, recovery, silence, alarms),
       surplus_limit(
           config,
           [this] {
@@ -87,7 +87,9 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   };
   leave.hand_over_hints = clean_stop.hand_over_hints;
   leave.on_end = [this] { messages.delayed().resume(); };
-  messages.delayed().is_expected_back = std::bind_front(&SessionReplication::may_start_later, &copies);
+  messages.delayed().is_expected_back = [this](const std::string& node) {
+    return cluster.seen_by_others(node) || copies.may_start_later(node);
+  };
   connect_recovery();
   store_limit.replica_nodes = [this] { return copies.streams().chosen(); };
   succession.is_needed = [this] { return copies.any_durable(); };

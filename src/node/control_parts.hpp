@@ -71,9 +71,9 @@ struct ControlParts {
 
   /// In the order of the calls. Also used to dispatch the workers' messages.
   auto all() {
-    return std::tie(clean_stop, events, profiles, restoring, stopped, meetings, recovery, journal, copies,
-                    surplus_limit, store_limit, integration, opening, access, dynsec, admissions, reviews,
-                    settings, watches, sessions, subscribes, flush_barriers, calls, queries, wills,
+    return std::tie(silence, clean_stop, events, profiles, restoring, stopped, meetings, recovery, journal,
+                    copies, surplus_limit, store_limit, integration, opening, access, dynsec, admissions,
+                    reviews, settings, watches, sessions, subscribes, flush_barriers, calls, queries, wills,
                     evacuation, discovery, disk, quarantine, submissions, messages, operator_writes, quotas,
                     evictions, peer_alarms, upkeep, succession, leave, disk_fence, pause, queues,
                     join_conflicts, invariants);
@@ -112,6 +112,7 @@ struct ControlParts {
   MemoryGuard memory;
   Submissions submissions{ports};
   RecoveryReports recovery{cluster};
+  SilenceJudge silence{config, cluster};
 
   // --- features
   RetainedAndDelayed messages;

@@ -24,14 +24,15 @@ TakersClocks takers_clocks(const cluster::Cluster& cluster) {
 
 RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
                                        SharedTables& tables, SharedWriter& writer, StoreWriter& store,
-                                       const MemoryGuard& memory, Submissions& submissions, Logger log,
-                                       Now now)
+                                       const MemoryGuard& memory, Submissions& submissions,
+                                       const SilenceJudge& silence, Logger log, Now now)
     : config_(config),
       ports_(ports),
       cluster_(cluster),
       store_(store),
       memory_(memory),
       submissions_(submissions),
+      silence_(silence),
       log_(log),
       retained_(config.retained_lifetime),
       retainer_(config, retained_, writer, log),
@@ -77,6 +78,8 @@ void RetainedAndDelayed::handle(const DelayRequest& m, Now now) {
 
 void RetainedAndDelayed::tick(Now now) {
   if (!delayed_.any_due(now) || submissions_.paused()) return;
+  // That includes this node's own messages, which a peer may have published.
+  if (!silence_.can_judge(now)) return log_.mark(marks::judgement_postponed);
   delayed_.tick(
       cluster_status(config_.name, cluster_).running_nodes, cluster_.membership().alone(),
       [&](const mqtt::MessagePtr& message, const std::string& key) { publish_delayed(message, key, now); },

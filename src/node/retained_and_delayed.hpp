@@ -16,6 +16,7 @@
 #include "node/contract/messages.hpp"
 #include "node/contract/peer_gate.hpp"
 #include "node/contract/ports.hpp"
+#include "node/contract/silence_judge.hpp"
 #include "node/contract/submissions.hpp"
 #include "node/memory_guard.hpp"
 #include "node/retained/delayed.hpp"
@@ -36,7 +37,8 @@ class RetainedAndDelayed final : public ControlPart {
   /// The arguments must outlive it.
   RetainedAndDelayed(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
                      SharedTables& tables, SharedWriter& writer, StoreWriter& store,
-                     const MemoryGuard& memory, Submissions& submissions, Logger log, Now now);
+                     const MemoryGuard& memory, Submissions& submissions, const SilenceJudge& silence,
+                     Logger log, Now now);
 
   /// A retained will that Wills refutes is replaced again with the message that was retained before it.
   void undo_refuted(Wills& wills);
@@ -85,6 +87,7 @@ class RetainedAndDelayed final : public ControlPart {
   StoreWriter& store_;
   const MemoryGuard& memory_;
   Submissions& submissions_;
+  const SilenceJudge& silence_;
   const Logger log_;
   RetainedStore retained_;
   RetainedWriter retainer_;

@@ -53,7 +53,6 @@ void DiskFence::close_clients(Now now) {
 void DiskFence::fence() {
   log_.mark(marks::disk_fenced);
   replication_.request_own_failover();
-  replication_.suspend_promotions(true);
   cluster_.set_fenced(true);
   stage_ = Stage::fenced;
 }
@@ -67,7 +66,6 @@ void DiskFence::rejoin(Now now) {
 
 void DiskFence::serve() {
   tell_workers(ports_, config_.workers, FenceClients{false});
-  replication_.suspend_promotions(false);
   stage_ = Stage::serving;
 }
 

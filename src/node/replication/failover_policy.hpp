@@ -19,11 +19,6 @@ class FailoverPolicy {
   /// How long a client's request for a failover is valid.
   static constexpr Duration request_lifetime = std::chrono::seconds(15);
 
-  /// Turns this far apart mean that the process was suspended, and its peers may have closed their links.
-  static constexpr Duration suspension = std::chrono::seconds(4);
-  /// After a suspension, running peers have connected again within this time.
-  static constexpr Duration reconnect_wait = std::chrono::seconds(2);
-
   explicit FailoverPolicy(ReplicationContext& context) : context_(context) {}
 
   void peer(const PeerEvent& event, Now now) {
@@ -42,11 +37,6 @@ class FailoverPolicy {
           missed->error == LinkError::unreachable || missed->error == LinkError::not_registered;
       node.dead = node.closed && no_listener;
     }
-  }
-  /// Call in every turn.
-  void advance(Now now) {
-    if (last_turn_ && *last_turn_ + suspension <= now.mono) trusted_from_ = now.mono + reconnect_wait;
-    last_turn_ = now.mono;
   }
   /// A client needs one of the node's sessions. False: a recent request is still valid.
   bool request(const std::string& name, Now now) {
@@ -68,7 +58,6 @@ class FailoverPolicy {
       node.seen = now.mono;
       return false;
     }
-    if (!context_.cluster.quorum().settled() || now.mono < trusted_from_) return false;
     if (current && is_fenced(name)) return true;
     const Duration silence = context_.config.dead_node_wills;
     const bool silent = silence > Duration(0) && node.seen + silence <= now.mono &&
@@ -126,8 +115,6 @@ class FailoverPolicy {
   }
 
   ReplicationContext& context_;
-  std::optional<TimePoint> last_turn_;
-  TimePoint trusted_from_{};  ///< until then, a missing link says nothing about its node
   std::map<std::string, Node> nodes_;
   std::map<std::pair<std::string, std::uint64_t>, End> ends_;
 };

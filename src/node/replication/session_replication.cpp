@@ -12,11 +12,12 @@ namespace meshmq::node {
 
 SessionReplication::SessionReplication(const ReplicationContext& context, std::uint64_t incarnation,
                                        Sessions& sessions, FlushBarriers& flush_barriers,
-                                       RecoveryReports& recovery, Alarms& alarms)
+                                       RecoveryReports& recovery, const SilenceJudge& silence, Alarms& alarms)
     : context_(context),
       incarnation_(incarnation),
       moves_(sessions.moves()),
       recovery_(recovery),
+      silence_(silence),
       alarms_(alarms),
       promotion_(context_, held_, replica_reports_, moves_, flush_barriers),
       peers_buffers_(flush_barriers) {
@@ -237,7 +238,6 @@ bool SessionReplication::rows_are_missing() {
 void SessionReplication::write_rows(Now now) {
   if (stage_ == Stage::off) return;
   now_ = now;
-  failover_.advance(now);
   if (context_.journal.size() != 0 && !replica_reports_.any_durable()) context_.changed = true;
   if (stage_ != Stage::serving) settle(now);
   streams_.advance(now);
@@ -349,8 +349,8 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
   const bool due = primary != nullptr ||
                    failover_.allows_promotion(replica.primary,
                                               replica.exact && !replica_reports_.is_outdated(replica), now);
-  const bool able = stage_ == Stage::serving && !ending_ && !promotions_suspended_ && !promotion_.busy() &&
-                    replica.is_usable() && held_.is_on_disk(replica);
+  const bool able = stage_ == Stage::serving && !ending_ && (primary != nullptr || silence_.can_judge(now)) &&
+                    !promotion_.busy() && replica.is_usable() && held_.is_on_disk(replica);
   if (!due || !able || !replica_reports_.all_have_reported() || !replica_reports_.is_best(replica)) return;
   if (!awaits_rival(replica, context_, held_back_))
     promotion_.begin(id, holder_of_wills(replica, context_.cluster, replica_reports_, failover_));

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "node/contract/silence_judge.hpp"
 #include "node/forwarding/recovery_reports.hpp"
 #include "node/replication/failover_policy.hpp"
 #include "node/replication/held_back_replicas.hpp"
@@ -28,7 +29,8 @@ class SessionReplication final : public ControlPart {
   static constexpr Duration alarm_wait = std::chrono::seconds(2);
 
   SessionReplication(const ReplicationContext& context, std::uint64_t incarnation, Sessions& sessions,
-                     FlushBarriers& flush_barriers, RecoveryReports& recovery, Alarms& alarms);
+                     FlushBarriers& flush_barriers, RecoveryReports& recovery, const SilenceJudge& silence,
+                     Alarms& alarms);
 
   /// Called after a failover with the sessions that may move on to other nodes.
   std::function<void(const std::vector<std::string>& client_ids, Now)> on_movable;
@@ -74,8 +76,6 @@ class SessionReplication final : public ControlPart {
 
   /// Asks for this node's own replica to be promoted as soon as its links have closed.
   void request_own_failover() { context_.broadcast(replica_wire::Promote{context_.config.name}); }
-  /// While this node has cut itself off, the silence of the others says nothing about them.
-  void suspend_promotions(bool on) { promotions_suspended_ = on; }
   /// All nodes have restarted, and this member has not done so yet.
   bool may_start_later(const std::string& node) {
     return stage_ != Stage::off && !replica_reports_.has_survivor() &&
@@ -167,6 +167,7 @@ class SessionReplication final : public ControlPart {
   const std::uint64_t incarnation_;
   SessionMoves& moves_;
   RecoveryReports& recovery_;
+  const SilenceJudge& silence_;
   Alarms& alarms_;
   ReplicationStreams streams_{context_};
   ReplicaStore held_{context_};
@@ -190,7 +191,6 @@ class SessionReplication final : public ControlPart {
   bool interrupted_ = false;  ///< a pause has interrupted a promotion, whose sessions no replica may have
   bool wills_assigned_ = false;
   bool ending_ = false;
-  bool promotions_suspended_ = false;
   bool awaits_disconnections_ = false;
   bool has_room_ = true;
   bool review_due_ = true;

@@ -17,11 +17,12 @@ constexpr Slot own_slot(0);
 }  // namespace
 
 Wills::Wills(const Config& config, ControlPorts& ports, std::uint64_t incarnation, Submissions& submissions,
-             cluster::Cluster& cluster, SessionMoves& moves, Logger log)
+             const SilenceJudge& silence, cluster::Cluster& cluster, SessionMoves& moves, Logger log)
     : config_(config),
       ports_(ports),
       self_{{broker::process_tag(config.name, incarnation)}},
       submissions_(submissions),
+      silence_(silence),
       cluster_(cluster),
       moves_(moves),
       log_(log),
@@ -210,7 +211,7 @@ void Wills::hold(Now now) {
 }
 
 void Wills::publish_due(Now now) {
-  if (submissions_.paused() || !cluster_.quorum().settled()) return;
+  if (submissions_.paused() || !silence_.can_judge(now)) return;
   dead_.tick(now);
   held_.publish_due(now);
   held_.return_to_sessions(DeadWills::wills_per_tick, now);

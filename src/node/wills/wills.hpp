@@ -15,6 +15,7 @@
 #include "node/contract/control_part.hpp"
 #include "node/contract/messages.hpp"
 #include "node/contract/ports.hpp"
+#include "node/contract/silence_judge.hpp"
 #include "node/contract/submissions.hpp"
 #include "node/sessions/moves/session_moves.hpp"
 #include "node/wills/clearing_wills.hpp"
@@ -32,7 +33,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
  public:
   /// The arguments must outlive it. Must be constructed before any peer is up.
   Wills(const Config& config, ControlPorts& ports, std::uint64_t incarnation, Submissions& submissions,
-        cluster::Cluster& cluster, SessionMoves& moves, Logger log);
+        const SilenceJudge& silence, cluster::Cluster& cluster, SessionMoves& moves, Logger log);
 
   PresencePort& presence() { return presence_; }
 
@@ -114,6 +115,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   const broker::RunningProcesses self_;
   broker::RunningProcesses running_ = self_;
   Submissions& submissions_;
+  const SilenceJudge& silence_;
   cluster::Cluster& cluster_;
   SessionMoves& moves_;
   Logger log_;
