@@ -411,6 +411,8 @@ Excuse Excuses::of_sessions(const Delivery& delivery, Span when) const {
 }
 
 Excuse Excuses::for_duplicate(const Delivery& delivery) const {
+  // Graceful stops, joins and leaves excuse nothing.
+  if (history_.any(Outage::stop, {0}) && !history_.any(~(Outage::stop | Outage::slowness), {0})) return {};
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Span accepted = acceptance_of(entry);
   if (!delivery.group.empty() && group_was_disturbed(delivery))

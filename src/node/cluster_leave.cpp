@@ -38,11 +38,13 @@ void ClusterLeave::tick(Now now) {
     lanes_.reset();
     deadline_ = now.mono + node_.config.handover_wait;
   }
-  if (hand_over_hints(now)) return leave(now);
+  draining_ = draining_ || hand_over_hints(now);
+  if (draining_) return drain_groups(now) ? leave(now) : void();
   if (deadline_ <= now.mono) refuse("buffered messages");
 }
 
 OperationId ClusterLeave::end() {
+  draining_ = false;
   lanes_.reset();
   node_.succession.reset();
   on_end();

@@ -36,6 +36,8 @@ class ClusterLeave final : public ControlPart {
   std::function<bool()> awaits_promotion;
   /// To be polled: see Succession::hand_over().
   std::function<bool(Now)> hand_over_hints;
+  /// See GroupDrain::advance().
+  std::function<bool(Now)> drain_groups;
   /// The node leaves now, or has refused to.
   std::function<void()> on_end;
 
@@ -57,6 +59,7 @@ class ClusterLeave final : public ControlPart {
   std::optional<OperationId> operation_;
   std::optional<SessionHandover> lanes_;  ///< while they are being handed over
   bool promoting_ = false;
+  bool draining_ = false;  ///< the leave can no longer be refused
   TimePoint deadline_{};
   std::string notice_;
 };

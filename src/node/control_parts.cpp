@@ -86,7 +86,10 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     return messages.delayed().suspend(at) && succession.hand_over();
   };
   leave.hand_over_hints = clean_stop.hand_over_hints;
-  leave.on_end = [this] { messages.delayed().resume(); };
+  leave.on_end = [this] {
+    messages.delayed().resume();
+    group_drain.reset();
+  };
   messages.delayed().is_expected_back = [this](const std::string& node) {
     return cluster.seen_by_others(node) || copies.may_start_later(node);
   };
@@ -98,6 +101,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
 }
 
 void ControlParts::connect_recovery() {
+  leave.drain_groups = clean_stop.drain_groups = std::bind_front(&GroupDrain::advance, &group_drain);
   stopped.knows_routes = std::bind_front(&SessionReplication::knows_routes, &copies);
   copies.supplied_incarnation = std::bind_front(&StoppedMembers::supplied_incarnation, &stopped);
   sessions.has_room_for = std::bind_front(&StoreLimit::admits_page, &store_limit);

@@ -44,6 +44,7 @@
 #include "node/route_listing.hpp"
 #include "node/sessions/departure/clean_stop.hpp"
 #include "node/sessions/departure/evacuation.hpp"
+#include "node/sessions/departure/group_drain.hpp"
 #include "node/sessions/moves/flush_barriers.hpp"
 #include "node/sessions/sessions.hpp"
 #include "node/sessions/store/journal_store.hpp"
@@ -75,7 +76,7 @@ struct ControlParts {
                     copies, surplus_limit, store_limit, integration, opening, access, dynsec, admissions,
                     reviews, settings, watches, sessions, subscribes, flush_barriers, calls, queries, wills,
                     evacuation, discovery, disk, quarantine, submissions, messages, operator_writes, quotas,
-                    evictions, peer_alarms, upkeep, succession, leave, disk_fence, pause, queues,
+                    evictions, peer_alarms, upkeep, succession, group_drain, leave, disk_fence, pause, queues,
                     join_conflicts, invariants);
   }
 
@@ -153,6 +154,7 @@ struct ControlParts {
   QueueControl queues{lane_context(), [this](std::string_view lane) { return listing.has_route(lane); }};
   AccessReviews reviews{access, ports, [this] { return opening.ready(); }, log};
   Succession succession{config, ports, cluster};
+  GroupDrain group_drain{config, ports, cluster, log};
   ClusterLeave leave{
       {config, ports, cluster, sessions.moves(), succession, evacuation, integration.managed(), log}};
 

@@ -65,6 +65,20 @@ TEST_F(NarrowHints, SuppliedFiltersDecideWhatIsStoredForAnUnmetMember) {
   EXPECT_FALSE(is_accepted("local"));
 }
 
+TEST_F(NarrowHints, AGroupKeepsItsMessagesWhileItsOnlyNodeDeparts) {
+  routes.set_group("$share/g/s", {b.slot, {0, 1}, 1});
+  tell(DrainGroups{{b.slot}, 1});
+  EXPECT_TRUE(is_accepted("s"));
+  wait(2 * config.forward_keep);
+  exchange_frames(b);
+  EXPECT_TRUE(b.received.empty());
+  lose_b();
+  connect(b);
+  wait(Duration(200));
+  exchange_frames(b);
+  EXPECT_EQ(b.received.size(), 1U);
+}
+
 /// Node b has returned to two hints, and the routes of c are known.
 class Bystander : public NarrowHints {
  protected:

@@ -153,7 +153,7 @@ bool WorkerRouting::send(Slot slot, Envelope envelope, Token token) {
 }
 
 bool WorkerRouting::usable(Slot slot) const {
-  return slot.value < worker_.config.workers || links_.usable(slot);
+  return slot.value < worker_.config.workers || (links_.usable(slot) && !draining_.contains(slot));
 }
 
 template <class Visit>
@@ -330,6 +330,8 @@ void WorkerRouting::end_of_turn() {
       [this](std::uint16_t worker, Envelope envelope) { send(Slot(worker), std::move(envelope), 0); });
   if (handover_.is_active()) [[unlikely]]
     handover_.advance(now_);
+  if (draining_.has_requests()) [[unlikely]]
+    draining_.advance();
   links_.end_of_turn(now_);
 }
 

@@ -12,6 +12,7 @@
 #include "node/contract/envelope.hpp"
 #include "node/contract/flush_barrier.hpp"
 #include "node/contract/worker_context.hpp"
+#include "node/forwarding/draining_links.hpp"
 #include "node/forwarding/forward_links.hpp"
 #include "node/forwarding/hinted_handoff.hpp"
 #include "node/forwarding/publish_waits.hpp"
@@ -74,6 +75,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const RepeatReplay& m, Now now) { hint_replay_.repeat_beside(m.slow, now); }
   void handle(const HandOverHints& m, Now now) { handover_.begin(m, now); }
   void handle(const DiscardRestored& m, Now now);
+  void handle(const DrainGroups& m, Now) { draining_.begin(m); }
 
   // --- from other workers and nodes; what is routed until the next of these calls is dated `now`
   void set_now(Now now) { now_ = now; }
@@ -151,6 +153,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   const WorkerContext worker_;
   const cluster::RouteReader& routes_;
   ForwardLinks links_;
+  DrainingLinks draining_{worker_, links_};
   Outboxes outboxes_{[this]() -> broker::SessionJournal& { return worker_.broker.journal(); }};
   HintReplay hint_replay_;
   HintedHandoff handoff_{worker_, links_, outboxes_, hint_replay_};

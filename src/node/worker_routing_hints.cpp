@@ -110,6 +110,7 @@ void WorkerRouting::handle(const PeerDown& m, Now) {
   confirmed_.clear();
   links_.peer_down(m.slot, handed_back_);
   hint_replay_.peer_down(m.slot);
+  draining_.peer_down(m.slot);
   take_back();
   handoff_.save(m.slot);
   stop_waiting_for_silent_nodes();
@@ -118,6 +119,7 @@ void WorkerRouting::handle(const PeerDown& m, Now) {
 
 void WorkerRouting::handle(const PeerGone& m, Now) {
   handoff_.peer_gone(m.slot);
+  draining_.peer_down(m.slot);
   confirmed_ = links_.peer_gone(m.slot, handed_back_);
   take_back();
   settle_confirmed();
@@ -202,6 +204,7 @@ void WorkerRouting::tick_hints() {
   if (hint_replay_.unflushed().take_barrier_wanted()) worker_.ports.to_control(FlushBarrierWanted{});
   shared_.replay_unmatched(!routes_are_unknown(), now_,
                            [this](cluster::RouteMatch& match) { queues_.skip_consumers(match); });
+  if (!draining_.empty()) shared_.note_missing_members(now_);
   if (shared_.hints().replicated()) shared_.tick(complete_, now_);
   handoff_.tick(now_);
   watch_hint_limit();

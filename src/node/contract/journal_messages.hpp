@@ -73,6 +73,10 @@ struct HintsHeld {
   broker::WorkerIndex worker;
   std::vector<RecoveryTask> outboxes;
 };
+/// Answer to DrainGroups.
+struct GroupsDrained {
+  std::uint64_t ticket = 0;
+};
 struct MessagesEvicted {
   broker::Evictions evictions;
 };
@@ -168,6 +172,12 @@ struct SessionPromoted {
 /// Hints that the primary of a promoted replica had stored for other nodes.
 struct HintsInherited {
   std::vector<broker::JournalHint> envelopes;
+};
+/// See DrainingLinks.
+struct DrainGroups {
+  std::vector<cluster::Slot> nodes;
+  std::uint64_t ticket = 0;
+  bool departs = false;  ///< this node, not those
 };
 /// See HintHandover. It cancels an earlier round.
 struct HandOverHints {

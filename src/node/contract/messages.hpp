@@ -298,8 +298,8 @@ using ToControl =
           SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
           SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
           BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, HintsHeld,
-          MovableSessions, QuotaUsed, SubscriberGone, SessionMeasured, FullBuffers, InvariantViolated,
-          ToControlIntegration, ToControlQueues, std::unique_ptr<CommandRequest>>;
+          GroupsDrained, MovableSessions, QuotaUsed, SubscriberGone, SessionMeasured, FullBuffers,
+          InvariantViolated, ToControlIntegration, ToControlQueues, std::unique_ptr<CommandRequest>>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -549,8 +549,9 @@ using ToWorker =
           SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers,
           CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited,
           DiscardRestored, HoldForRestored, AssignWills, KeepExpired, ProcessesChanged, ExpectDuplicates,
-          ExpectStragglers, PlacementChanged, RepeatReplay, ListLongQueues, StageBacklog, DiscardBacklog,
-          CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, PauseClients,
-          QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues, CommandsDone>;
+          ExpectStragglers, PlacementChanged, RepeatReplay, DrainGroups, ListLongQueues, StageBacklog,
+          DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients,
+          PauseClients, QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues,
+          CommandsDone>;
 
 }  // namespace meshmq::node

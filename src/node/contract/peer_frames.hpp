@@ -37,6 +37,7 @@ enum class PeerFrame : std::uint8_t {
   barrier_overdue = 27,
   filters_wanted = 28,
   filters = 29,
+  group_drain = 30,
   question = 32,
   reply = 33,
   heir = 48,
@@ -87,6 +88,7 @@ enum class FrameOwner : std::uint8_t {
   replicas,
   recovery,
   stopped_members,
+  group_drain,
   store_limit,
   sinks,
   profiles
@@ -123,6 +125,7 @@ inline constexpr auto peer_frames = std::to_array<FrameRow>({
     {PeerFrame::barrier_overdue, FrameOwner::flush_barriers},
     {PeerFrame::filters_wanted, FrameOwner::stopped_members},
     {PeerFrame::filters, FrameOwner::stopped_members},
+    {PeerFrame::group_drain, FrameOwner::group_drain},
     {PeerFrame::question, FrameOwner::calls},
     {PeerFrame::reply, FrameOwner::calls},
     {PeerFrame::outstanding, FrameOwner::wills},

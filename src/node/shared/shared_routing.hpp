@@ -74,6 +74,8 @@ class SharedRouting {
     routes_changed_ = true;
     sessions_are_missing_ = sessions_are_missing;
   }
+  /// Restarts the lifetime of all hints, because some members cannot be picked at the moment.
+  void note_missing_members(Now now) { missing_at_ = now.mono; }
   /// An autocleaned node may return with durable members, so what was stored while it was missing stays.
   void set_sessions_may_return(bool may_return) { sessions_may_return_ = may_return; }
   /// Matches the hints for unknown routes again. `all_known`: for the last time.

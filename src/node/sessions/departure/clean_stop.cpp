@@ -97,7 +97,8 @@ void CleanStop::advance(Now now) {
   if (stage_ == Stage::hints &&
       (hand_over_hints(now) || since_ + config_.handover_wait + hints_wait <= now.mono))
     stage_ = Stage::copies;
-  if (stage_ == Stage::copies && may_close_links(now)) {
+  if (stage_ == Stage::copies && may_close_links(now)) stage_ = Stage::groups;
+  if (stage_ == Stage::groups && drain_groups(now)) {
     enter(Stage::links, now);
     cluster_.shut_down(moves_.session_count() == 0 && !moves_.asking() && journal_.size() == 0 &&
                        is_undisputed());
