@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cluster/cluster.hpp"
+#include "node/contract/recovery_task.hpp"
 
 namespace meshmq::node {
 
@@ -29,7 +30,8 @@ struct ClusterStatus {
   /// Members that are unreachable for another reason than a recent stop, with that reason.
   std::vector<cluster::Obstacle> obstacles{};
   std::vector<ClockDifference> clocks{};
-  std::vector<std::string> missing{};  ///< see Membership::missing()
+  std::vector<std::string> missing{};    ///< see Membership::missing()
+  std::vector<RecoveryTask> recovery{};  ///< of all running nodes
 };
 
 /// Covers running members only.

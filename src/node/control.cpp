@@ -166,6 +166,7 @@ Result<std::vector<std::string>> Control::recover(bool confirmed, Now now) {
 }
 std::string Control::not_ready_reason() const {
   if (parts_->disk_fence.refuses_clients()) return "a disk write is stalled";
+  if (std::string failover = parts_->awaited_failover(); !failover.empty()) return failover;
   if (paused() && parts_->opening.has_waited()) return parts_->pause.reason();
   if (parts_->opening.ready() && parts_->queues.delays_start()) return "queues are being created";
   return parts_->opening.not_ready_reason();
@@ -193,7 +194,9 @@ void Control::reconfigure(const Config& config) {
 // ---------------------------------------------------------------- inspection
 
 ClusterStatus Control::status() const {
-  return cluster_status(parts_->config.name, parts_->cluster);
+  ClusterStatus found = cluster_status(parts_->config.name, parts_->cluster);
+  found.recovery = parts_->recovery.tasks();
+  return found;
 }
 cluster::DiscoveryStatus Control::discovery() const {
   return parts_->discovery.status();

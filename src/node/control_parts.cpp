@@ -7,6 +7,7 @@
 
 #include "base/hash.hpp"
 #include "node/cluster_settings.hpp"
+#include "node/recovery_text.hpp"
 
 namespace meshmq::node {
 
@@ -101,6 +102,11 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
 }
 
 void ControlParts::connect_recovery() {
+  recovery.list_own = [this](std::vector<RecoveryTask>& tasks) {
+    copies.list_tasks(tasks);
+    for (const BacklogCopy& copy : sessions.moves().backlog_copies())
+      tasks.push_back({RecoveryTask::Kind::moving, copy.node, copy.bytes_left, 1});
+  };
   leave.drain_groups = clean_stop.drain_groups = std::bind_front(&GroupDrain::advance, &group_drain);
   stopped.knows_routes = std::bind_front(&SessionReplication::knows_routes, &copies);
   copies.supplied_incarnation = std::bind_front(&StoppedMembers::supplied_incarnation, &stopped);
@@ -127,6 +133,19 @@ IntegrationContext ControlParts::lane_context() {
 std::string_view ControlParts::check() const {
   const std::string_view violated = copies.check();
   return violated.empty() ? sessions.moves().check() : violated;
+}
+
+std::string ControlParts::awaited_failover() const {
+  if (copies.ready() || !quarantine.reason().empty()) return {};
+  std::string text;
+  for (const RecoveryTask& task : recovery.tasks()) {
+    // Only the promoting node knows the progress, and one of an older version does not report it.
+    if (task.kind == RecoveryTask::Kind::promoting && task.peer == config.name)
+      return "waiting for a failover: " + text_of(task);
+    if (task.kind == RecoveryTask::Kind::waiting && task.node == config.name)
+      text = "waiting for a failover to " + task.peer;
+  }
+  return text;
 }
 
 ControlStats ControlParts::stats() const {

@@ -88,6 +88,8 @@ struct ControlParts {
   }
   ControlStats stats() const;
   std::string_view check() const;
+  /// Describes the lasting failover of this node's sessions that keeps it from serving; empty: there is none.
+  std::string awaited_failover() const;
   /// For the parts that own lanes.
   IntegrationContext lane_context();
   /// Sets the callbacks between the parts that recover from faults.

@@ -276,6 +276,7 @@ constexpr Field cluster[] = {
     {"missing", "[string]", "Nodes unreachable for longer than cluster.autoclean without a clean shutdown",
      true},
     {"obstacles", "[Obstacle]", "Unreachable members, with the reason", true},
+    {"recovery", "[RecoveryTask]", "What the nodes copy, buffer or wait for", true},
 };
 constexpr Field obstacle[] = {
     {"node", "string", ""},
@@ -547,6 +548,7 @@ constexpr Shape table[] = {
     {"Rate", "The rate of an evacuation or rebalancing", rate},
     {"RateHistory", "The history of all running nodes", history_shapes::all_nodes},
     {"RateSeries", "A node's history, oldest first; null without samples", history_shapes::one_node},
+    {"RecoveryTask", "Work of a node after a fault", live_shapes::recovery_task},
     {"Refusal", "A denial, failed login, drop or disconnect, with its repeats", refusal_shapes::refusal},
     {"Resource", "A destination of rules", rule_shapes::resource},
     {"ResourceRequest", "A resource to create, change or test", rule_shapes::resource_request},

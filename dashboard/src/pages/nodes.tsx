@@ -23,6 +23,7 @@ import {
 import { DataTable } from "../parts/table";
 import type { Cluster, Heal, Verification } from "../types";
 import { NodeCards } from "./overview";
+import { Recovery } from "./recovery";
 import { Shed } from "./shedding";
 
 export function Nodes() {
@@ -96,6 +97,7 @@ export function Nodes() {
           />
         </div>
       )}
+      <Recovery />
       {live.snapshot ? <NodeCards live={live} /> : <Loading />}
       <div className="grid-two">
         <Card title={t("nodes.rebalance")} hint={t("nodes.rebalanceHelp")}>

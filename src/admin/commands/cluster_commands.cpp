@@ -55,6 +55,7 @@ void answer_status(const Context& context, const Call& call, const std::string& 
                         return Json::object({{"node", clock.node}, {"seconds_ahead", clock.seconds}});
                       }));
   }
+  if (!status.recovery.empty()) json.emplace_back("recovery", recovery_json(status));
   call.answer(before + format_status(status) + format_split(status), Json::object(json));
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "erldist/term.hpp"
+#include "node/recovery_text.hpp"
 
 namespace meshmq::admin {
 
@@ -85,7 +86,20 @@ std::string format_split(const node::ClusterStatus& status) {
   for (const std::string& node : status.missing)
     text += "Unreachable   : " + erldist::print_atom(node) + ": missing for longer than cluster.autoclean\n";
   if (!status.clocks.empty()) text += "Clock skew    : " + node::text_of(status.clocks) + "\n";
+  for (const node::RecoveryTask& task : status.recovery)
+    text += "Recovery      : " + node::text_of(task) + "\n";
   return text;
+}
+
+Json recovery_json(const node::ClusterStatus& status) {
+  return Json::array(status.recovery, [](const node::RecoveryTask& task) {
+    return Json::object({{"node", task.node},
+                         {"task", to_string(task.kind)},
+                         {"peer", task.peer},
+                         {"sessions_left", task.sessions},
+                         {"bytes_left", task.bytes},
+                         {"bytes_done", task.bytes_done}});
+  });
 }
 
 std::string format_status(const node::ClusterStatus& status) {

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "base/json.hpp"
 #include "node/control.hpp"
 
 namespace meshmq::admin {
@@ -12,5 +13,6 @@ namespace meshmq::admin {
 std::string format_status(const node::ClusterStatus& status);
 /// The lines behind it while the cluster is split; otherwise empty.
 std::string format_split(const node::ClusterStatus& status);
+Json recovery_json(const node::ClusterStatus& status);
 
 }  // namespace meshmq::admin

@@ -64,6 +64,12 @@ void Promotion::begin(ReplicaId id, WillHolder will_holder) {
   reader_.begin(id_, cluster.clocks().ahead_of(replica().primary), in_waves_);
 }
 
+RecoveryTask Promotion::task() const {
+  std::size_t left = pending_ ? pending_->size() : reader_.heads();
+  if (stage_ == Stage::handing && is_last_wave()) left = unoffered_.size() + sessions_.size();
+  return {RecoveryTask::Kind::promoting, held_.all().at(id_).primary, 0, left, reader_.bytes_read()};
+}
+
 void Promotion::abandon(Now now) {
   context_.log.critical("The replica of {} is damaged and cannot be promoted", replica().primary);
   Budget unlimited(SIZE_MAX);

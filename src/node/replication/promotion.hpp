@@ -54,6 +54,8 @@ class Promotion {
   /// A client of that node waits. The sessions of the last wave need no answer: the replica ends with it.
   void want(const std::string& node, const std::string& client_id);
   std::uint64_t promoted_sessions() const { return sessions_promoted_; }
+  /// Only while busy().
+  RecoveryTask task() const;
 
  private:
   enum class Stage : std::uint8_t { idle, reading, sorting, waiting, handing, routes, late, resuming };

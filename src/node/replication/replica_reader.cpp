@@ -40,7 +40,7 @@ void ReplicaReader::begin_pass(bool copying, ClientFilter only) {
   cancel();
   copying_ = copying;
   selective_ = static_cast<bool>(only);
-  deferrals_ = 0;
+  deferrals_ = heads_ = 0;
   replay_ = std::make_unique<broker::JournalReplay>(broker::JournalReplay::of_replica(clock_ahead_));
   replay_->read_only(std::move(only));
   unread_ = ReplicaStore::rows_of(id_);
@@ -106,6 +106,7 @@ void ReplicaReader::load(const StoreChange& row) {
   if (!replay_->load(key, *row.value)) readable_ = false;
   const auto kind = static_cast<broker::RowKind>(ByteReader(key).u8());
   bytes_read_ += row.key.size() + row.value->size();
+  if (kind == broker::RowKind::head) ++heads_;
   if (kind <= broker::RowKind::head || std::exchange(heads_read_, true)) return;
   if (selective_ && !copying_) narrow();
   if (on_heads_read) on_heads_read();

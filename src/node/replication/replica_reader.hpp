@@ -41,6 +41,9 @@ class ReplicaReader {
   void advance(Now now);
   /// The replica has turned out to be large.
   bool takes_long() const { return bytes_read_ > 4 * context_.config.broker.paging.bulk.bytes; }
+  std::size_t bytes_read() const { return bytes_read_; }
+  /// The sessions that this pass has found.
+  std::size_t heads() const { return heads_; }
   void handle(const BacklogStaged& m);
   /// Under which queues have been staged; 0: none has.
   broker::BacklogId backlog() const { return backlog_; }
@@ -73,6 +76,7 @@ class ReplicaReader {
   std::uint64_t pass_ = 0;
   std::size_t bytes_read_ = 0;
   std::size_t deferrals_ = 0;
+  std::size_t heads_ = 0;
   bool selective_ = false;
   bool copying_ = false;
   bool reading_ = false;

@@ -198,6 +198,15 @@ std::vector<std::string> ReplicationStreams::chosen() const {
   return nodes;
 }
 
+void ReplicationStreams::list_tasks(std::vector<RecoveryTask>& tasks) const {
+  for (const auto& [node, stream] : streams_) {
+    if (stream.stage == Stage::complete) continue;
+    const std::uint64_t total = stream.behind ? 0 : context_.journal.message_bytes();
+    tasks.push_back({RecoveryTask::Kind::replicating, node, total - std::min(total, stream.synced_bytes), 0,
+                     stream.synced_bytes});
+  }
+}
+
 ReplicaId ReplicationStreams::complete_replica(const std::string& node) const {
   const auto it = streams_.find(node);
   return it != streams_.end() && it->second.stage == Stage::complete ? it->second.replica : 0;
@@ -289,6 +298,10 @@ void ReplicationStreams::handle(const std::string& node, const replica_wire::Pag
 }
 
 void ReplicationStreams::send_page(const std::string& node, Stream& stream, const StorePage& page, Now now) {
+  // A page that differs from its offer is read twice.
+  if (!stream.page_differs) {
+    for (const StoreChange& row : page.rows) stream.synced_bytes += row.value ? row.value->size() : 0;
+  }
   if (offer_page(node, stream, page)) return;
   if (!page.more && stream.reused_pages != 0)
     context_.log.info("The new replica on {} has reused {} pages of its predecessor", node,

@@ -71,6 +71,8 @@ class ReplicationStreams final : public JournalReplication {
   std::vector<std::string> replica_nodes() const;
   /// Nodes that have a replica, or are in their initial sync.
   std::vector<std::string> chosen() const;
+  /// Appends the initial syncs.
+  void list_tasks(std::vector<RecoveryTask>& tasks) const;
   /// 0: the node has no complete replica.
   ReplicaId complete_replica(const std::string& node) const;
   /// Rows with smaller keys are replicated.
@@ -108,6 +110,7 @@ class ReplicationStreams final : public JournalReplication {
     bool offers_pages = true;
     bool page_differs = false;
     std::uint64_t reused_pages = 0;
+    std::uint64_t synced_bytes = 0;
     std::unique_ptr<ReplicaLink> link{};
   };
   /// A replica that may be resumed.

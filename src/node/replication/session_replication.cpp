@@ -418,6 +418,14 @@ void SessionReplication::watch_replicas(Now now) {
   alarms_.set("session_copies_missing", text, now);
 }
 
+void SessionReplication::list_tasks(std::vector<RecoveryTask>& tasks) const {
+  streams_.list_tasks(tasks);
+  if (promotion_.busy()) tasks.push_back(promotion_.task());
+  if (stage_ != Stage::asking) return;
+  if (std::string promoter = replica_reports_.promoter_of(context_.config.name); !promoter.empty())
+    tasks.push_back({RecoveryTask::Kind::waiting, std::move(promoter)});
+}
+
 std::string_view SessionReplication::check() const {
   const auto promoting = std::ranges::count_if(
       held_.all(), [](const auto& item) { return item.second.state >= ReplicaInfo::State::promoting; });

@@ -88,6 +88,7 @@ class SessionReplication final : public ControlPart {
     const replica_wire::Report* report = replica_reports_.report_of(node);
     return report != nullptr && report->has_room;
   }
+  void list_tasks(std::vector<RecoveryTask>& tasks) const;
   const ReplicationStreams& streams() const { return streams_; }
   std::uint64_t promoted_sessions() const { return promotion_.promoted_sessions(); }
   /// The first invariant that is violated, as a literal; empty: none.

@@ -14,7 +14,16 @@ inline constexpr Field update[] = {
     {"unanswered", "[string]", "Nodes that did not answer"},
     {"partitions", "[[string]]", "The sides of a network partition"},
     {"apart", "[string]", "Nodes kept separate by `cluster.autoheal = off`"},
+    {"recovery", "[RecoveryTask]", "What the nodes copy, buffer or wait for"},
     {"healed_at", "integer", "When the last partition healed, in milliseconds since 1970; 0: never"},
+};
+inline constexpr Field recovery_task[] = {
+    {"node", "string", "The node that has the task"},
+    {"task", "string", "`buffering`, `replaying`, `replicating`, `promoting`, `waiting` or `moving`"},
+    {"peer", "string", "The node that the task concerns"},
+    {"sessions_left", "integer", "0 if unknown"},
+    {"bytes_left", "integer", "An estimate; 0 if unknown"},
+    {"bytes_done", "integer", "0 if unknown"},
 };
 inline constexpr Field one_node[] = {
     {"node", "string", ""},

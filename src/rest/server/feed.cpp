@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/context/status_format.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/credentials.hpp"
 
@@ -25,6 +26,7 @@ std::string live_snapshot(const ApiServer& api, const Gathered& gathered, Now no
                        {"unanswered", Json::strings(gathered.unanswered)},
                        {"partitions", Json::array(cluster.partitions, Json::strings)},
                        {"apart", Json::strings(cluster.apart)},
+                       {"recovery", admin::recovery_json(cluster)},
                        {"healed_at", heals.empty() ? 0 : heals.back().healed_at}})
       .text();
 }

@@ -70,7 +70,14 @@ ServiceManager::ServiceManager(boost::asio::io_context& io, std::function<std::v
                                Logger log)
     : turns_(std::move(turns)), log_(log), timer_(io), interval_(watchdog_time() / 2) {}
 
+void ServiceManager::starting(const std::string& status) {
+  constexpr std::chrono::microseconds extension = std::chrono::minutes(5);
+  if (std::exchange(start_status_, status) != status)
+    notify(fmt::format("STATUS={}\nEXTEND_TIMEOUT_USEC={}", status, extension.count()));
+}
+
 void ServiceManager::ready(const std::string& status) {
+  started_ = true;
   notify(fmt::format("READY=1\nSTATUS={}", status));
   if (interval_.count() > 0 && !std::exchange(armed_, true)) arm_watchdog();
 }

@@ -40,6 +40,9 @@ class ServiceManager {
   ServiceManager(boost::asio::io_context& io, std::function<std::vector<std::uint64_t>()> turns,
                  Logger log = {});
 
+  /// Before ready(); to be called regularly. A new status is progress, which extends TimeoutStartSec=.
+  void starting(const std::string& status);
+  bool has_started() const { return started_; }
   /// Clients are accepted, or are again after reloading().
   void ready(const std::string& status);
   void reloading();
@@ -58,6 +61,8 @@ class ServiceManager {
   std::chrono::microseconds interval_{0};  ///< 0: there is no watchdog
   Pulse pulse_;
   bool armed_ = false;
+  bool started_ = false;
+  std::string start_status_;
 };
 
 }  // namespace meshmq::server
