@@ -58,6 +58,9 @@ meshmq_sim_test(late_import FIXED 1081 OPTIONS --combined)
 meshmq_sim_test(rare_failures FIXED 2837 4516 7147 8774 9314 11156 12280 13900 15208 15575 16207 19256 OPTIONS --combined)
 meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish,qos2,wills)
 meshmq_sim_test(long_wait SEEDS 200 OPTIONS --combined --with long_wait)
+meshmq_sim_test(long_faults SEEDS 30 OPTIONS --combined --with long_faults)
+meshmq_sim_test(no_handover SEEDS 100 OPTIONS --combined --with no_handover)
+meshmq_sim_test(maintenance SEEDS 200 OPTIONS --combined --faults maintenance --with qos2,shared,delayed)
 meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all --max-seeds 400)
 # A scenario that violates nothing still fails if it misses its coverage mark.
 meshmq_sim_failure(missed_mark "MISSED MARK: none of 3 seeds .* failover of an owner.*3 passed, 0 failed"

@@ -78,7 +78,16 @@ void Disk::finish_first(std::uint64_t process) {
   pending_.pop_front();
   if (full_) return first.done({fail(Errc::io, "the disk is full"), std::move(first.batch)});
   apply(first.batch);
-  first.done({});
+  node::StoreOutcome outcome;
+  if (capacity_ != 0) outcome.free_bytes = capacity_ - std::min(capacity_, used());
+  exhausted_ = exhausted_ || outcome.free_bytes == 0;
+  first.done(std::move(outcome));
+}
+
+std::size_t Disk::used() const {
+  std::size_t bytes = 0;
+  for (const auto& [key, value] : model_.rows) bytes += value.size();
+  return bytes;
 }
 
 void Disk::crash() {

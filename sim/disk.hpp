@@ -5,6 +5,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -48,6 +49,9 @@ class Disk {
   void limit_pages(std::size_t bytes) { page_bytes_ = bytes; }
   /// Writes fail.
   void set_full(bool full) { full_ = full; }
+  /// Writes report this much free space, less what is written from now on. They do not fail when it is used up.
+  void report_free_space(std::optional<std::size_t> bytes) { capacity_ = bytes ? used() + *bytes : 0; }
+  bool was_exhausted() const { return exhausted_; }
 
  private:
   struct Pending {
@@ -56,6 +60,7 @@ class Disk {
   };
   void finish_first(std::uint64_t process);
   void load_segments();
+  std::size_t used() const;
   node::StorePage read_checked(node::StoreQuery query);
   void apply(const node::StoreBatch& batch);
 
@@ -71,6 +76,8 @@ class Disk {
   Micros read_hang_ = 0;
   std::size_t page_bytes_ = SIZE_MAX;
   bool full_ = false;
+  std::size_t capacity_ = 0;  ///< 0: unknown
+  bool exhausted_ = false;
 };
 
 }  // namespace meshmq::sim

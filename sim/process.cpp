@@ -262,6 +262,11 @@ void Process::later(Micros& last, std::function<void()> action) {
   at(last, std::move(action));
 }
 
+void Process::stall_mailboxes(Micros time) {
+  std::fill(last_to_worker_.begin() + config_.workers, last_to_worker_.end(),
+            universe_.scheduler.now_us() + time);
+}
+
 void Process::pause(Micros time) {
   if (std::exchange(paused_, true)) return;
   network_.pause(name(), time);

@@ -125,6 +125,8 @@ class Process final : public LinkEnd,
   // --- misfortunes
   /// Stands still, as a process that is stopped or swapped out: whatever comes waits.
   void pause(Micros time);
+  /// What the workers send each other from now on arrives only after this time.
+  void stall_mailboxes(Micros time);
   bool paused() const { return paused_; }
   /// Its wall clock is wrong by so much.
   void set_skew(WallMillis skew) { skew_ = skew; }

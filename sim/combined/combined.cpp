@@ -7,6 +7,7 @@
 #include "base/coverage_marks.hpp"
 #include "sim/combined/audit.hpp"
 #include "sim/combined/evidence.hpp"
+#include "sim/combined/long_faults.hpp"
 #include "sim/combined/maintenance.hpp"
 #include "sim/combined/queues.hpp"
 #include "sim/combined/troubles.hpp"
@@ -140,6 +141,7 @@ Outcome Combined::run(const std::function<void(Combined&)>& script) {
 
 Outcome Combined::run() {
   return run([this](Combined&) {
+    if (plan_.long_faults) return LongFaults(*this).any();
     faults_until_ = scheduler.now_us() + (plan_.faults == FaultKind::crashes ? 6_s : 4_s);
     if (plan_.faults == FaultKind::none) bound_acknowledgements(latency_max);
     if (plan_.faults == FaultKind::crashes) next_overlapping_fault();

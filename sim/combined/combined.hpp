@@ -109,6 +109,7 @@ class Combined final : public Scenario {
   friend class Troubles;
   friend class Minority;
   friend class Maintenance;
+  friend class LongFaults;
   friend class RepeatedCrashes;
 
   struct SecondSubscription {
@@ -227,6 +228,7 @@ class Combined final : public Scenario {
   Micros sinks_down_until_ = 0;
   CountedLosses counted_;  ///< by processes that have ended
   std::set<std::string> stopping_;
+  std::string api_node_;  ///< takes the messages for the API; empty: any node does
   Micros disk_lost_at_ = -1;
   bool verifiable_ = true;  ///< after a partition shared tables differ for a moment, which verify reports
   /// With FaultKind::troubles: the nodes that are never separated from each other.

@@ -119,6 +119,8 @@ constexpr Feature variations[] = {
     {"limited_rate", 20, [](Plan& p, Random& r) { p.link_bytes_per_s = 200'000 << r.below(4); }, nullptr},
     {"few_ids", 10, lower_id_bounds, nullptr},
     {"long_wait", 0, [](Plan& p, Random&) { p.config.replay_wait = std::chrono::seconds(30); }, nullptr},
+    {"long_faults", 0, [](Plan& p, Random&) { p.long_faults = true; }, nullptr},
+    {"no_handover", 0, [](Plan& p, Random&) { p.config.handover_wait = Duration(0); }, nullptr},
     {"small_budget", 25, [](Plan& p, Random& r) { p.byte_budget = std::size_t{512} << r.below(5); }, nullptr},
 };
 
@@ -179,7 +181,8 @@ std::vector<std::string> fault_kind_names() {
 
 Plan draw_plan(const PlanRequest& request, Random& random, Random& variation) {
   Plan plan;
-  plan.faults = draw_faults(request.faults, random, variation);
+  const bool lasts = std::ranges::count(request.with, "long_faults") != 0;
+  plan.faults = lasts ? FaultKind::troubles : draw_faults(request.faults, random, variation);
   plan.nodes = request.nodes != 0 ? request.nodes : draw_nodes(plan.faults, random);
   plan.config.session_copies = plan.faults >= FaultKind::losses ? 1 + random.percent(20) : random.below(3);
   if (request.replicas) plan.config.session_copies = *request.replicas;

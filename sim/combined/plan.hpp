@@ -80,6 +80,7 @@ struct Plan {
   bool clocks = false;          ///< wall clocks drift and jump
   bool shipped_limits = false;  ///< zone.*.max_mqueue_len is not set
   bool republishing = false;
+  bool long_faults = false;           ///< LongFaults take the place of the others
   bool resubscribing = false;         ///< clients change their subscriptions and Subscription Identifiers
   std::int64_t link_bytes_per_s = 0;  ///< 0: no limit
   std::size_t byte_budget = broker::Paging().link_bytes;  ///< the least for moves and copies on a link

@@ -3,6 +3,7 @@
 #include "sim/combined/combined.hpp"
 #include "sim/combined/interrupted_moves.hpp"
 #include "sim/combined/long_buffers.hpp"
+#include "sim/combined/long_faults.hpp"
 #include "sim/combined/maintenance.hpp"
 #include "sim/combined/minority.hpp"
 #include "sim/combined/repeated_crashes.hpp"
@@ -22,6 +23,11 @@ void suffer(Combined& run) {
 template <void (Maintenance::*Procedure)()>
 void maintain(Combined& run) {
   (Maintenance(run).*Procedure)();
+}
+
+template <void (LongFaults::*Fault)()>
+void endure(Combined& run) {
+  (LongFaults(run).*Fault)();
 }
 
 std::vector<Regression> publishing_regressions() {
@@ -249,7 +255,7 @@ std::vector<Regression> failover_regressions() {
       {"return_during_promotion",
        {{"api"}, "losses", 4, 1},
        return_during_slow_promotion,
-       {&marks::start_awaits_promotion}},
+       {&marks::start_awaits_promotion, &marks::intact_routes_trusted}},
       {"crash_before_new_term",
        {{"qos2"}, "losses", 3, 1},
        RepeatedCrashes::crash_before_new_term,
@@ -295,6 +301,59 @@ std::vector<Regression> partition_regressions() {
        {{"exclusive", "transient"}, "crashes", 3, 0},
        crash_after_move_behind_silent_link,
        {&marks::witness_lost_node}},
+  };
+}
+
+std::vector<Regression> recovery_regressions() {
+  return {
+      {"move_behind_broken_link",
+       {{"qos2"}, "troubles", 3, 1},
+       endure<&LongFaults::move_behind_broken_link>,
+       {&marks::move_remembered}},
+      {"move_behind_stalled_link",
+       {{"qos2"}, "troubles", 3, 1},
+       endure<&LongFaults::move_behind_stalled_link>,
+       {&marks::move_remembered}},
+      {"outrun_replay",
+       {{"qos2"}, "troubles", 4, 1},
+       endure<&LongFaults::outrun_replay>,
+       {&marks::replay_repeated_for_move}},
+      {"heal_beside_bystanders",
+       {{"qos2"}, "troubles", 5, 1},
+       endure<&LongFaults::heal_beside_bystanders>,
+       {&marks::bystander_spared, &marks::replay_joined_late}},
+      {"restart_beside_stopped_member",
+       {{"no_handover"}, "troubles", 3, 1},
+       endure<&LongFaults::restart_beside_stopped_member>,
+       {&marks::supplied_routes_spare_hint}},
+      {"stop_with_slow_backlog",
+       {{"qos2"}, "troubles", 3, 1},
+       endure<&LongFaults::stop_with_slow_backlog>,
+       {&marks::backlog_abandoned}},
+      {"stop_with_slow_lane",
+       {{"queues"}, "troubles", 3, 1},
+       endure<&LongFaults::stop_with_slow_lane>,
+       {&marks::backlog_abandoned, &marks::failover_deferred}},
+      {"stop_beside_short_disks",
+       {{"qos2"}, "troubles", 3, 1},
+       endure<&LongFaults::stop_beside_short_disks>,
+       {&marks::backlog_refused}},
+      {"promote_behind_stalled_mailbox",
+       {{"api"}, "troubles", 3, 1},
+       endure<&LongFaults::promote_behind_stalled_mailbox>,
+       {&marks::residence_awaits_barrier}},
+      {"promote_ahead_of_old_qos0",
+       {{"api"}, "troubles", 3, 1},
+       endure<&LongFaults::promote_ahead_of_old_qos0>,
+       {&marks::residence_ignores_qos0}},
+      {"delayed_beside_fenced_node",
+       {{"delayed", "qos2"}, "troubles", 3, 1},
+       suffer<&Troubles::hanging_disk>,
+       {&marks::judgement_postponed}},
+      {"groups_in_rolling_restart",
+       {{"qos2", "shared", "exclusive", "pause_minority"}, "maintenance", 3, 1},
+       maintain<&Maintenance::rolling_restart>,
+       {&marks::drain_awaits_pick}},
   };
 }
 
@@ -354,7 +413,7 @@ std::vector<Regression> regressions() {
   std::vector<Regression> all;
   for (const std::vector<Regression>& some :
        {publishing_regressions(), hint_regressions(), group_regressions(), move_regressions(),
-        failover_regressions(), partition_regressions(), minority_regressions()})
+        failover_regressions(), partition_regressions(), recovery_regressions(), minority_regressions()})
     all.insert(all.end(), some.begin(), some.end());
   return all;
 }

@@ -206,7 +206,7 @@ void Combined::submit_many(Publication publication, std::size_t count) {
 }
 
 void Combined::submit(MessageId message, const std::string& topic) {
-  const auto process = serving(any_node());
+  const auto process = serving(api_node_.empty() ? any_node() : api_node_);
   if (process == nullptr) return;
   const Publication publication = ledger_.entries()[message].publication;
   note(fmt::format("the API of {} publishes {} to {}", process->name(), message, topic));

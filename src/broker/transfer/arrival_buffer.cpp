@@ -147,8 +147,10 @@ bool ArrivalBuffer::take_direct(Session& session, const Outgoing& outgoing, Now 
 /// A message for a group can come out of order, and so can one of QoS 0 when its link has been reconnected.
 void ArrivalBuffer::note_residence(Session& session, const Outgoing& outgoing) const {
   Residence& residence = session.arrival->residence;
-  if (outgoing.group || outgoing.message->qos() == mqtt::QoS::at_most_once) return;
-  if (session.arrival->former_owners.empty() || !residence.has_begun(barriers_passed_)) return;
+  if (outgoing.group || session.arrival->former_owners.empty()) return;
+  if (!residence.has_begun(barriers_passed_)) return world_.log.mark(marks::residence_awaits_barrier);
+  if (outgoing.message->qos() == mqtt::QoS::at_most_once)
+    return world_.log.mark(marks::residence_ignores_qos0);
   if (session.arrival->relaying) world_.log.mark(marks::residence_while_relaying);
   if (!residence.note(*outgoing.message)) ++world_.metrics.session_dedup_overflow;
 }
