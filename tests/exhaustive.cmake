@@ -16,7 +16,7 @@ set(exhaustive
     # Further faults and sizes
     backlog_pages big_join bulk_requests chaos delayed_at_stop durable_faults failover_store failover_waves history
     late_wills partition_identity pause_minority_members queue_surplus readiness reserve_recovery return_order
-    short_disks slow_replay store_costs
+    recovery short_disks slow_replay store_costs
     # The longer procedures of the manual
     manual_procedures production_cluster)
 list(TRANSFORM exhaustive PREPEND e2e.)
