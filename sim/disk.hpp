@@ -49,7 +49,8 @@ class Disk {
   void limit_pages(std::size_t bytes) { page_bytes_ = bytes; }
   /// Writes fail.
   void set_full(bool full) { full_ = full; }
-  /// Writes report this much free space, less what is written from now on. They do not fail when it is used up.
+  /// Writes report this much free space, less what is written from now on. They do not fail when it is used
+  /// up.
   void report_free_space(std::optional<std::size_t> bytes) { capacity_ = bytes ? used() + *bytes : 0; }
   bool was_exhausted() const { return exhausted_; }
 

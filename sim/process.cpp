@@ -171,6 +171,14 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
     if (c.output.empty() || (c.writing_paused && !c.closing)) return;
     Scheduler& scheduler = process_.universe_.scheduler;
     c.last_out = std::max(c.last_out + 1, scheduler.now_us() + process_.network_.delay());
+    if (c.output.size() > process_.config_.broker.output_bytes_max) {
+      process_.at(c.last_out, [this, connection] {
+        for (const auto& [id, open] : connections_) {
+          if (open == connection)
+            return run([conn = id](node::Worker& w, Now now) { w.broker().drained(conn, now); });
+        }
+      });
+    }
     scheduler.at(c.last_out, [connection, data = std::exchange(c.output, {})] {
       // The client may have let go of this connection meanwhile.
       if (const auto events = connection->client.lock()) events->bytes(data);

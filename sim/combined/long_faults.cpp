@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/combined/queues.hpp"
-
 namespace meshmq::sim {
 
 LongFaults::LongFaults(Combined& run) : run_(run), ring_(run.nodes()) {
@@ -71,14 +69,14 @@ void LongFaults::move_during(Micros fault) {
 
 void LongFaults::move_behind_broken_link() {
   add_subscriber("own", ring_[0]);
-  const Micros time = hours();
+  const Micros time = long_time();
   run_.partition(ring_[2], ring_[0], time);
   move_during(time);
 }
 
 void LongFaults::move_behind_stalled_link() {
   add_subscriber("own", ring_[0]);
-  const Micros time = hours();
+  const Micros time = long_time();
   run_.history_.begin(Outage::slow_link, ring_[0], time);
   run_.congest(ring_[2], ring_[0], time);
   // At one byte per second, this blocks the link to the end.
@@ -87,7 +85,7 @@ void LongFaults::move_behind_stalled_link() {
 }
 
 void LongFaults::long_outage() {
-  const Micros time = hours();
+  const Micros time = long_time();
   const Micros kind = run_.up_to(3);
   if (kind == 0) run_.power_off(ring_[0], time);
   if (kind == 1) run_.pause(ring_[0], time);
@@ -173,7 +171,10 @@ void LongFaults::stop_with_slow_backlog() {
 void LongFaults::stop_with_slow_lane() {
   for (std::size_t client = 0; client < run_.clients_.size(); ++client) run_.take_offline(client, Span::open);
   fill_backlog("t/large");
-  stop_on_slow_links(std::string(run_.history_.session(job_lane()).stays.back().node));
+  const auto stored = [this](const std::string& node) {
+    return run_.find(node)->control().stats().session_store_bytes;
+  };
+  stop_on_slow_links(*std::ranges::max_element(ring_, {}, stored));
 }
 
 void LongFaults::stop_beside_short_disks() {
@@ -217,6 +218,7 @@ void LongFaults::promote_ahead_of_old_qos0() {
   const std::size_t client = lose_node_of_subscribers();
   run_.congest(ring_[2], ring_[1], 4_s);
   run_.network_.reset(ring_[2], ring_[1]);
+  run_.wait(100_ms);
   run_.network_.reconnect_link(ring_[2], ring_[1]);
   run_.wait(2_s);
   publish_on(ring_[2], {"own/1", mqtt::QoS::at_most_once}, 1);

@@ -36,7 +36,10 @@ class LongFaults {
   void promote_ahead_of_old_qos0();
 
  private:
-  Micros hours() { return 3700_s + run_.up_to(3600_s); }
+  /// The written scenarios run often, and need to outlast only the timers of five minutes.
+  Micros long_time() {
+    return run_.plan_.long_faults ? 3700_s + run_.up_to(3600_s) : 340_s + run_.up_to(60_s);
+  }
   /// Without publishers, and cheaply.
   void idle(Micros time);
   std::size_t add_subscriber(const std::string& filter, const std::string& node);
