@@ -258,6 +258,7 @@ export interface components {
             apart?: string[];
             missing?: string[];
             obstacles?: components["schemas"]["Obstacle"][];
+            recovery?: components["schemas"]["RecoveryTask"][];
         };
         ConfigChange: {
             key: string;
@@ -520,6 +521,7 @@ export interface components {
             unanswered: string[];
             partitions: string[][];
             apart: string[];
+            recovery: components["schemas"]["RecoveryTask"][];
             healed_at: number;
         };
         Module: {
@@ -677,6 +679,14 @@ export interface components {
             forwarded: (number | null)[];
             bytes_received: (number | null)[];
             bytes_sent: (number | null)[];
+        };
+        RecoveryTask: {
+            node: string;
+            task: string;
+            peer: string;
+            sessions_left: number;
+            bytes_left: number;
+            bytes_done: number;
         };
         Refusal: {
             node: string;
