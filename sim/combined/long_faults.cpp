@@ -142,6 +142,18 @@ void LongFaults::restart_beside_stopped_member() {
   run_.start(ring_[0]);
 }
 
+void LongFaults::stop_amid_group_traffic() {
+  run_.take_offline(add_subscriber("$share/away/job", ring_[0]), Span::open);
+  run_.disk(ring_[0]).set_delay(30_ms);
+  run_.stop(ring_[0],
+            [&run = run_, node = ring_[0]] { run.scheduler.after(1_s, [&run, node] { run.start(node); }); });
+  for (int left = 80; left > 0; --left) {
+    publish_on(ring_[2], {"job", mqtt::QoS::exactly_once}, 1);
+    run_.wait(10_ms);
+  }
+  run_.wait(5_s);
+}
+
 // ---------------------------------------------------------------- backlogs
 
 void LongFaults::fill_backlog(const std::string& topic) {

@@ -30,6 +30,8 @@ class LongFaults {
   void stop_with_slow_lane();
   /// Needs the feature `no_handover`.
   void restart_beside_stopped_member();
+  /// The same. Messages for a group keep coming while the node of its only member stops.
+  void stop_amid_group_traffic();
   void heal_beside_bystanders();
   /// An older message reaches a promoted session after newer ones have passed it by: see broker::Residence.
   void promote_behind_stalled_mailbox();

@@ -350,9 +350,9 @@ std::vector<Regression> recovery_regressions() {
        {{"delayed", "qos2"}, "troubles", 3, 1},
        suffer<&Troubles::hanging_disk>,
        {&marks::judgement_postponed}},
-      {"groups_in_rolling_restart",
-       {{"qos2", "shared", "exclusive", "pause_minority"}, "maintenance", 3, 1},
-       maintain<&Maintenance::rolling_restart>,
+      {"stop_amid_group_traffic",
+       {{"no_handover", "pause_minority"}, "maintenance", 3, 1},
+       endure<&LongFaults::stop_amid_group_traffic>,
        {&marks::drain_awaits_pick}},
   };
 }
