@@ -11,9 +11,9 @@
 
 namespace meshmq::node {
 
-/// A node that has fenced itself, has paused or was suspended has lost its links by its own fault, and the others
-/// may have done its work meanwhile. Promotions, wills and delayed messages ask here, and wait while the answer
-/// is unknown. Thread rule: one owner.
+/// A node that has fenced itself, has paused or was suspended has lost its links by its own fault, and the
+/// others may have done its work meanwhile. Promotions, wills and delayed messages ask here, and wait while
+/// the answer is unknown. Thread rule: one owner.
 class SilenceJudge final : public ControlPart {
  public:
   /// Turns this far apart mean that the process was suspended, and its peers may have closed their links.

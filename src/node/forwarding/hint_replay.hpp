@@ -21,9 +21,9 @@ namespace meshmq::node {
 
 /// A session may fail over or move while a hint waits for its node. The hint is therefore replayed once
 /// that node's sessions run somewhere, and sessions accept it by their FormerOwners. A node takes part in the
-/// replay of an outbox if a hint matches its routes, or if those are in doubt. It then gets all of the outbox,
-/// so that the numbers have no gaps. A hint stays on disk until all participants have committed it while every
-/// session was reachable. Thread rule: one owner.
+/// replay of an outbox if a hint matches its routes, or if those are in doubt. It then gets all of the
+/// outbox, so that the numbers have no gaps. A hint stays on disk until all participants have committed it
+/// while every session was reachable. Thread rule: one owner.
 class HintReplay {
  public:
   /// `deliver_here` gives an envelope to this node's workers; true: committed_here() follows.

@@ -19,8 +19,8 @@ namespace meshmq::node {
 
 /// A message for an unreachable node may be acknowledged once it is committed in that node's Outbox, which
 /// mirrors what ForwardLinks still holds. A process does not know the routes of a member that it has not met,
-/// so every message is stored for that member, unless a peer has supplied its filters. Functions that return true have written something that the
-/// acknowledgement must wait for. Thread rule: one owner.
+/// so every message is stored for that member, unless a peer has supplied its filters. Functions that return
+/// true have written something that the acknowledgement must wait for. Thread rule: one owner.
 class HintedHandoff {
  public:
   HintedHandoff(const WorkerContext& worker, ForwardLinks& links, Outboxes& outboxes, HintReplay& replay)

@@ -17,10 +17,10 @@ namespace meshmq::node {
 /// A node stores every message for a member that it has not met. If a peer supplies that member's filters,
 /// only the matching messages need to be stored.
 ///
-/// Invariant: the filters cover all sessions of the member. They therefore come from a node that had its routes
-/// when it stopped gracefully, and are tied to the timestamp of that stop in the membership table. They are void
-/// once that timestamp changes, or any node reaches the member. After a crash, nobody can tell whether it has
-/// the last routes, so nothing is supplied.
+/// Invariant: the filters cover all sessions of the member. They therefore come from a node that had its
+/// routes when it stopped gracefully, and are tied to the timestamp of that stop in the membership table.
+/// They are void once that timestamp changes, or any node reaches the member. After a crash, nobody can tell
+/// whether it has the last routes, so nothing is supplied.
 ///
 /// Wire form: docs/wire/recovery-v1.md. Thread rule: one owner.
 class StoppedMembers final : public ControlPart {
@@ -32,8 +32,8 @@ class StoppedMembers final : public ControlPart {
   /// Whether the routes of that peer were beyond doubt at the end of the last turn.
   std::function<bool(Slot)> knows_routes;
 
-  /// To be polled for a member that this process has not met. Returns nullptr until a peer has supplied all of
-  /// its filters. In the result, a topic that the member needs matches some slot.
+  /// To be polled for a member that this process has not met. Returns nullptr until a peer has supplied all
+  /// of its filters. In the result, a topic that the member needs matches some slot.
   std::shared_ptr<const cluster::RouteReader> fetch(const std::string& name);
   /// The process of that member whose filters a peer has supplied; 0: there is none.
   std::uint64_t supplied_incarnation(const std::string& member) const;

@@ -31,6 +31,9 @@ class ReplicaReports {
   const std::map<std::string, replica_wire::Report>& reports() const { return reports_; }
   const replica_wire::Report* report_of(const std::string& node) const;
   bool all_have_reported() const;
+  bool has_room(const std::string& node) const {
+    return reports_.contains(node) && reports_.at(node).has_room;
+  }
   /// The report of the replica's primary, even under a new name; nullptr: it is not running.
   const replica_wire::Report* primary_of(const ReplicaInfo& replica) const;
 

@@ -37,7 +37,7 @@ class SessionReplication final : public ControlPart {
   /// See StoppedMembers.
   std::function<std::uint64_t(const std::string& node)> supplied_incarnation;
 
-  // --- start and shutdown: start_and_stop.cpp
+  // --- start and shutdown
   static bool owns(std::string_view key);
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
   void loaded(bool damaged, Now now);
@@ -84,10 +84,7 @@ class SessionReplication final : public ControlPart {
   bool any_durable() const { return replica_reports_.any_durable(); }
   bool knows_routes(Slot slot) const { return told_ && told_->known_routes.contains(slot); }
   /// Whether that node has reported a working disk.
-  bool has_room(const std::string& node) const {
-    const replica_wire::Report* report = replica_reports_.report_of(node);
-    return report != nullptr && report->has_room;
-  }
+  bool has_room(const std::string& node) const { return replica_reports_.has_room(node); }
   void list_tasks(std::vector<RecoveryTask>& tasks) const;
   const ReplicationStreams& streams() const { return streams_; }
   std::uint64_t promoted_sessions() const { return promotion_.promoted_sessions(); }
@@ -140,8 +137,6 @@ class SessionReplication final : public ControlPart {
   void serve(Now now);
   void hold_for_restored(bool on);
   void assign_wills();
-  std::vector<std::string> candidates() const;
-  std::vector<std::string> stopping_candidates() const;
   bool is_building_replica(const std::string& primary) const;
   void end_holding_back(Now now);
   void judge(ReplicaId id, StoredReplica& replica, Now now);

@@ -67,7 +67,8 @@ class Delayed {
   /// is both published and still stored, which would make another node repeat it, or `drain_time` is over.
   bool suspend(Now now);
   void resume() { suspended_at_.reset(); }
-  /// A member that runs behind a broken link or may be about to start, so its rows here may be outdated. Its messages are left to it.
+  /// A member that runs behind a broken link or may be about to start, so its rows here may be outdated. Its
+  /// messages are left to it.
   std::function<bool(const std::string& node)> is_expected_back = [](const std::string&) { return false; };
   /// A cheap test of whether tick() may have work.
   bool any_due(Now now) const;

@@ -12,8 +12,8 @@
 
 namespace meshmq::node {
 
-/// A message for a group that is unconfirmed when its link closes goes to another member, although the first may
-/// have it. The departing node therefore asks its peers to pick it no more, and waits until they have all
+/// A message for a group that is unconfirmed when its link closes goes to another member, although the first
+/// may have it. The departing node therefore asks its peers to pick it no more, and waits until they have all
 /// confirmations. It then does the same for the messages that it has passed on itself. The workers' side is
 /// DrainingLinks. Wire form: docs/wire/recovery-v1.md. Thread rule: one owner.
 class GroupDrain final : public ControlPart {
