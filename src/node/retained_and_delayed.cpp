@@ -78,12 +78,14 @@ void RetainedAndDelayed::handle(const DelayRequest& m, Now now) {
 
 void RetainedAndDelayed::tick(Now now) {
   if (!delayed_.any_due(now) || submissions_.paused()) return;
-  // That includes this node's own messages, which a peer may have published.
-  if (!silence_.can_judge(now)) return log_.mark(marks::judgement_postponed);
+  const bool outdated = !silence_.can_judge(now);
+  // A peer that does not hear of a publication would repeat it.
+  if (outdated && (cluster_.is_fenced() || !cluster_.everybody_runs()))
+    return log_.mark(marks::judgement_postponed);
   delayed_.tick(
       cluster_status(config_.name, cluster_).running_nodes, cluster_.membership().alone(),
       [&](const mqtt::MessagePtr& message, const std::string& key) { publish_delayed(message, key, now); },
-      now);
+      now, outdated);
 }
 
 void RetainedAndDelayed::publish_delayed(const mqtt::MessagePtr& message, const std::string& key, Now now) {

@@ -89,8 +89,8 @@ bool Delayed::any_due(Now now) const {
   return !waiting_.empty() && due_of(*waiting_.begin()) <= now.wall + clocks_.behind();
 }
 
-void Delayed::tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish,
-                   Now now) {
+void Delayed::tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish, Now now,
+                   bool outdated) {
   if (suspended_at_ || !unadjusted_.empty() || (!alone && now.mono - started_ < meeting_time)) return;
   std::size_t count = publishing_.size();
   const bool first = running_nodes.empty() || running_nodes.front() == config_.name;
@@ -103,6 +103,7 @@ void Delayed::tick(const std::vector<std::string>& running_nodes, bool alone, co
     const bool of_others = waiting && waiting->node != config_.name;
     const WallMillis due = due_of(key) + (of_others ? clocks_.ahead_of(waiting->node) : 0);
     if (due > now.wall) continue;
+    if (outdated && (of_others || due + grace.count() <= now.wall)) return;
     if (of_others) {
       const bool left_alone =
           !std::binary_search(running_nodes.begin(), running_nodes.end(), waiting->node) &&

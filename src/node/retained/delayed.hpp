@@ -59,8 +59,10 @@ class Delayed {
   bool add(const mqtt::MessagePtr& message, WallMillis due, Now now);
   /// Publishes the messages that are due. `running_nodes` is sorted and includes this node; `alone`: there
   /// are no other members. Call at least every second.
+  /// `outdated`: the rows may lack recent deletions, so whatever a peer may have published has to wait.
   using Publish = std::function<void(const mqtt::MessagePtr&, const std::string& key)>;
-  void tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish, Now now);
+  void tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish, Now now,
+            bool outdated = false);
   /// Answer to Publish. The row is erased only if the message is `committed`; otherwise it is tried again.
   void published(const std::string& key, bool committed, Now now);
   /// Before this node stops or leaves: publishes nothing more until resume(). To be polled. True: no message
