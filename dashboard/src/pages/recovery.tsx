@@ -20,7 +20,9 @@ export function Recovery() {
             .map(({ node, peer, sessions_left, bytes_left, bytes_done }) => (
               <div key={`${kind} ${node} ${peer}`} className="row">
                 <span>{t(`recovery.${kind}`, { node, peer })}</span>
-                {sessions_left > 0 && <Tag tone="warn">{t("recovery.sessions", { count: count(sessions_left) })}</Tag>}
+                {sessions_left > 0 && (
+                  <Tag tone="warn">{t("recovery.sessions", { count: count(sessions_left) })}</Tag>
+                )}
                 {bytes_left > 0 && <Tag tone="warn">{t("recovery.left", { size: bytes(bytes_left) })}</Tag>}
                 {bytes_done > 0 && <Tag tone="good">{t("recovery.done", { size: bytes(bytes_done) })}</Tag>}
               </div>
