@@ -8,9 +8,20 @@ namespace {
 class LongFault : public MovingSession {
  protected:
   LongFault() {
-    arrives(exported());
+    const std::string snapshot = exported();
+    start_node_with_short_timer();
+    EXPECT_TRUE(transfer().import(snapshot, h->now).has_value());
+    h->run();
     transfer().arrival_over("a", h->now);
     write();
+  }
+
+  /// The session itself expires after 100 seconds.
+  void start_node_with_short_timer() {
+    Config config;
+    config.message_lateness_max = std::chrono::seconds(8);
+    disk.clear();
+    crash(config);
   }
 
   void outlast_timer(bool hints_may_exist) {
@@ -37,12 +48,12 @@ TEST_F(LongFault, AMoveIsRememberedUntilNoHintCanExist) {
 }
 
 TEST_F(LongFault, DormancyEndsOnTime) {
-  start_other_node();
+  start_node_with_short_timer();
   promote();
   transfer().arrival_over("a", h->now);
-  const Session& promoted = *transfer().session_or_forwarder("a");
-  ASSERT_TRUE(promoted.is_dormant());
+  ASSERT_TRUE(transfer().session_or_forwarder("a")->is_dormant());
   outlast_timer(true);
+  const Session& promoted = *transfer().session_or_forwarder("a");
   EXPECT_FALSE(promoted.is_dormant());
   EXPECT_TRUE(promoted.arrival && promoted.arrival->former_owners.was_at("lost"));
 }
