@@ -259,6 +259,7 @@ export interface components {
             apart?: string[];
             missing?: string[];
             obstacles?: components["schemas"]["Obstacle"][];
+            recovery?: components["schemas"]["RecoveryTask"][];
         };
         ConfigChange: {
             key: string;
@@ -528,6 +529,7 @@ export interface components {
             unanswered: string[];
             partitions: string[][];
             apart: string[];
+            recovery: components["schemas"]["RecoveryTask"][];
             healed_at: number;
         };
         Module: {
@@ -685,6 +687,14 @@ export interface components {
             forwarded: (number | null)[];
             bytes_received: (number | null)[];
             bytes_sent: (number | null)[];
+        };
+        RecoveryTask: {
+            node: string;
+            task: string;
+            peer: string;
+            sessions_left: number;
+            bytes_left: number;
+            bytes_done: number;
         };
         Refusal: {
             node: string;

@@ -7,6 +7,7 @@
 
 #include "base/hash.hpp"
 #include "node/cluster_settings.hpp"
+#include "node/recovery_text.hpp"
 
 namespace meshmq::node {
 
@@ -19,7 +20,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       store(ports, log, config.store_commit_delay),
       flush_barriers(config, ports, cluster, log),
       sessions(config, ports, cluster, flush_barriers, store, log),
-      events({config, ports, cluster, sessions.moves(), discovery, quarantine, alarms}),
+      events({config, ports, cluster, sessions.moves(), discovery, quarantine, alarms, recovery}),
       cluster(cluster_settings(config, incarnation), image, routes, sessions.moves(), tables, events, log,
               seed, now),
       alarms(config.name, config.alarms, log,
@@ -29,7 +30,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       disk(store, alarms, "store_failing"),
       quarantine(cluster, store, alarms, log),
       memory(config, alarms),
-      messages(config, ports, cluster, tables, writer, store, memory, submissions, log, now),
+      messages(config, ports, cluster, tables, writer, store, memory, submissions, silence, log, now),
       subscribes(config, ports, routes, cluster, sessions.moves(), messages.retained_store(), jobs, memory,
                  log),
       listing(config, routes, cluster),
@@ -41,12 +42,12 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       access(config, tables, writer, ports, alarms, log),
       admissions(config, access, ports),
       watches(config, tables, writer, ports),
-      wills(config, ports, incarnation, submissions, cluster, sessions.moves(), log),
+      wills(config, ports, incarnation, submissions, silence, cluster, sessions.moves(), log),
       stored_wills(config, incarnation, store, for_stored_wills()),
       evacuation(config, ports, cluster, sessions.moves(), log),
       discovery(config, ports, cluster, log, ~seed),
       copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions,
-             flush_barriers, alarms),
+             flush_barriers, recovery, silence, alarms),
       surplus_limit(
           config,
           [this] {
@@ -54,6 +55,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
                                        journal.repeated_bytes()};
           },
           [this](TrimSurplus request) { tell_workers(ports, config.workers, request); }),
+      stopped(cluster, routes, hash_mix(seed, 5)),
       restoring(config, ports, cluster, durable, sessions.shutdown_snapshots(), journal, copies, quarantine,
                 log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),
@@ -88,8 +90,14 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     return messages.delayed().suspend(at) && succession.hand_over();
   };
   leave.hand_over_hints = clean_stop.hand_over_hints;
-  leave.on_end = [this] { messages.delayed().resume(); };
-  messages.delayed().is_expected_back = std::bind_front(&SessionReplication::may_start_later, &copies);
+  leave.on_end = [this] {
+    messages.delayed().resume();
+    group_drain.reset();
+  };
+  messages.delayed().is_expected_back = [this](const std::string& node) {
+    return cluster.seen_by_others(node) || copies.may_start_later(node);
+  };
+  connect_recovery();
   store_limit.replica_nodes = [this] { return copies.streams().chosen(); };
   succession.is_needed = [this] { return copies.any_durable(); };
   succession.has_room = [this](const std::string& node) { return copies.has_room(node); };
@@ -108,6 +116,20 @@ StoredWills::Node ControlParts::for_stored_wills() {
       .retained = [this](std::string_view topic) { return messages.retained_store().find(topic); },
       .publish = [this](const mqtt::MessagePtr& will, Submissions::Done done,
                         Now now) { submissions.submit(will, broker::Origin::will, std::move(done), now); }};
+}
+
+void ControlParts::connect_recovery() {
+  recovery.list_own = [this](std::vector<RecoveryTask>& tasks) {
+    copies.list_tasks(tasks);
+    for (const BacklogCopy& copy : sessions.moves().backlog_copies())
+      tasks.push_back({RecoveryTask::Kind::moving, copy.node, copy.bytes_left, 1});
+  };
+  leave.drain_groups = clean_stop.drain_groups = std::bind_front(&GroupDrain::advance, &group_drain);
+  stopped.knows_routes = std::bind_front(&SessionReplication::knows_routes, &copies);
+  copies.supplied_incarnation = std::bind_front(&StoppedMembers::supplied_incarnation, &stopped);
+  sessions.has_room_for = std::bind_front(&StoreLimit::admits_page, &store_limit);
+  journal.hints_may_exist = [this] { return recovery.hints_may_exist(); };
+  subscribes.own_routes().defers_removals = [this] { return copies.keeps_routes(); };
 }
 
 IntegrationContext ControlParts::lane_context() {
@@ -130,6 +152,19 @@ std::string_view ControlParts::check() const {
   return violated.empty() ? sessions.moves().check() : violated;
 }
 
+std::string ControlParts::awaited_failover() const {
+  if (copies.ready() || !quarantine.reason().empty()) return {};
+  std::string text;
+  for (const RecoveryTask& task : recovery.tasks()) {
+    // Only the promoting node knows the progress, and one of an older version does not report it.
+    if (task.kind == RecoveryTask::Kind::promoting && task.peer == config.name)
+      return "waiting for a failover: " + text_of(task);
+    if (task.kind == RecoveryTask::Kind::waiting && task.node == config.name)
+      text = "waiting for a failover to " + task.peer;
+  }
+  return text;
+}
+
 ControlStats ControlParts::stats() const {
   const RouteCounts counts = listing.counts();
   return {.routes = counts.routes,
@@ -141,6 +176,7 @@ ControlStats ControlParts::stats() const {
           .copy_lag = copies.streams().lag(),
           .promoted_sessions = copies.promoted_sessions(),
           .replay_timeouts = flush_barriers.timeouts(),
+          .backlogs_refused = store_limit.refused_pages(),
           .stored_ids_overflow = journal.dedup_overflow(),
           .invariant_violations = invariants.violations(),
           .session_store_bytes = journal.message_bytes(),

@@ -24,6 +24,7 @@
 #include "node/dynsec/dynamic_security.hpp"
 #include "node/eviction_alarm.hpp"
 #include "node/forwarding/first_meetings.hpp"
+#include "node/forwarding/recovery_reports.hpp"
 #include "node/integration/integration_part.hpp"
 #include "node/invariant_watch.hpp"
 #include "node/managed_parts.hpp"
@@ -43,6 +44,7 @@
 #include "node/route_listing.hpp"
 #include "node/sessions/departure/clean_stop.hpp"
 #include "node/sessions/departure/evacuation.hpp"
+#include "node/sessions/departure/group_drain.hpp"
 #include "node/sessions/moves/flush_barriers.hpp"
 #include "node/sessions/sessions.hpp"
 #include "node/sessions/store/journal_store.hpp"
@@ -71,12 +73,12 @@ struct ControlParts {
 
   /// In the order of the calls. Also used to dispatch the workers' messages.
   auto all() {
-    return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, surplus_limit,
-                    store_limit, integration, opening, access, dynsec, admissions, reviews, settings, watches,
-                    sessions, subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
-                    quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep, succession, leave, disk_fence, pause, queues, join_conflicts, stored_wills,
-                    invariants);
+    return std::tie(silence, clean_stop, events, profiles, restoring, stopped, meetings, recovery, journal,
+                    copies, surplus_limit, store_limit, integration, opening, access, dynsec, admissions,
+                    reviews, settings, watches, sessions, subscribes, flush_barriers, calls, queries, wills,
+                    evacuation, discovery, disk, quarantine, submissions, messages, operator_writes, quotas,
+                    evictions, peer_alarms, upkeep, succession, group_drain, leave, disk_fence, pause, queues,
+                    join_conflicts, stored_wills, invariants);
   }
 
   ManagedParts managed() {
@@ -87,9 +89,13 @@ struct ControlParts {
   }
   ControlStats stats() const;
   std::string_view check() const;
+  /// Describes the lasting failover of this node's sessions that keeps it from serving; empty: there is none.
+  std::string awaited_failover() const;
   /// For the parts that own lanes.
   IntegrationContext lane_context();
   StoredWills::Node for_stored_wills();
+  /// Sets the callbacks between the parts that recover from faults.
+  void connect_recovery();
 
   Config config;
   ControlPorts& ports;
@@ -110,6 +116,8 @@ struct ControlParts {
   Quarantine quarantine;
   MemoryGuard memory;
   Submissions submissions{ports};
+  RecoveryReports recovery{cluster};
+  SilenceJudge silence{config, cluster};
 
   // --- features
   RetainedAndDelayed messages;
@@ -137,7 +145,8 @@ struct ControlParts {
   DiskFence disk_fence{config, ports, cluster, journal, copies, log};
   SurplusLimit surplus_limit;
   StoreLimit store_limit{config, ports, cluster, journal, surplus_limit};
-  FirstMeetings meetings{config, ports, cluster};
+  StoppedMembers stopped;
+  FirstMeetings meetings{config, ports, cluster, stopped};
   Profiles profiles{config, cluster, sessions.moves().directory(), alarms};
 
   // --- start and shutdown
@@ -150,6 +159,7 @@ struct ControlParts {
   QueueControl queues{lane_context(), [this](std::string_view lane) { return listing.has_route(lane); }};
   AccessReviews reviews{access, ports, jobs, [this] { return opening.ready(); }, log};
   Succession succession{config, ports, cluster};
+  GroupDrain group_drain{config, ports, cluster, log};
   ClusterLeave leave{
       {config, ports, cluster, sessions.moves(), succession, evacuation, integration.managed(), log}};
 

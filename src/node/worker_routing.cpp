@@ -28,7 +28,8 @@ WorkerRouting::WorkerRouting(const WorkerContext& worker, std::uint64_t incarnat
     : worker_(worker),
       routes_(routes),
       links_(worker.config, worker.self, incarnation, worker.ports, worker.log),
-      hint_replay_(worker, incarnation, links_, outboxes_, std::bind_front(&WorkerRouting::offer_here, this)),
+      hint_replay_(worker, incarnation, routes, links_, outboxes_,
+                   std::bind_front(&WorkerRouting::offer_here, this)),
       shared_(worker.config, Slot(worker.self.value), routes, *this, seed) {}
 
 // ---------------------------------------------------------------- from this worker's clients
@@ -62,8 +63,8 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
       ++confirmations;
     }
   });
-  const bool needs_hints =
-      lasts && (handoff_.has_unmet() || !match_.away.empty() || !match_.away_groups.empty());
+  const bool needs_hints = lasts && (handoff_.has_unmet() || !match_.away.empty() ||
+                                     !match_.away_groups.empty() || !hint_replay_.provisional().empty());
   const bool in_handoff = needs_hints && keep(message, result) && waits != 0;
   if (in_handoff) waits_.wait_for_handoff(waits, now_);
   // Last, because the result is valid only until the next call of picks_for().
@@ -152,7 +153,7 @@ bool WorkerRouting::send(Slot slot, Envelope envelope, Token token) {
 }
 
 bool WorkerRouting::usable(Slot slot) const {
-  return slot.value < worker_.config.workers || links_.usable(slot);
+  return slot.value < worker_.config.workers || (links_.usable(slot) && !draining_.contains(slot));
 }
 
 template <class Visit>
@@ -329,6 +330,8 @@ void WorkerRouting::end_of_turn() {
       [this](std::uint16_t worker, Envelope envelope) { send(Slot(worker), std::move(envelope), 0); });
   if (handover_.is_active()) [[unlikely]]
     handover_.advance(now_);
+  if (draining_.has_requests()) [[unlikely]]
+    draining_.advance();
   links_.end_of_turn(now_);
 }
 

@@ -26,6 +26,7 @@ bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& r
     if (handoff_.save(slot)) saved = true;
   });
   if (handoff_.has_unmet() && handoff_.keep_for_unmet(message, match_, now_)) saved = true;
+  if (handoff_.keep_for_provisional(message, match_)) saved = true;
   if (saved) handoff_.note_recipients(*message, match_);
   for (const std::string& group : match_.away_groups) {
     // Routes are disabled before this worker learns whether durable sessions are missing.
@@ -36,7 +37,7 @@ bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& r
     worker_.log.mark(marks::group_hint_stored);
     if (is_full && !hint_replay_.sessions_are_missing()) worker_.log.mark(marks::group_hint_exceeds_limit);
   }
-  if (routes_are_unknown()) {
+  if (routes_are_unknown() && handoff_.has_unmet_for(message->topic())) {
     worker_.log.mark(marks::unknown_group_hint);
     shared_.hints().add_unmatched(message, match_, now_);
   }
@@ -64,8 +65,9 @@ void WorkerRouting::watch_hint_limit() {
 bool WorkerRouting::lacks_room_for_hints(std::string_view topic) {
   clear_match();
   routes_.peek(topic, match_);
-  const bool needs_group_hint = !match_.away_groups.empty() || routes_are_unknown();
-  return handoff_.lacks_room(match_) ||
+  const bool needs_group_hint =
+      !match_.away_groups.empty() || (routes_are_unknown() && handoff_.has_unmet_for(topic));
+  return handoff_.lacks_room(topic, match_) ||
          (needs_group_hint && shared_.hints().bytes() >= worker_.config.forward_keep_bytes);
 }
 
@@ -108,6 +110,7 @@ void WorkerRouting::handle(const PeerDown& m, Now) {
   confirmed_.clear();
   links_.peer_down(m.slot, handed_back_);
   hint_replay_.peer_down(m.slot);
+  draining_.peer_down(m.slot);
   take_back();
   handoff_.save(m.slot);
   stop_waiting_for_silent_nodes();
@@ -116,6 +119,7 @@ void WorkerRouting::handle(const PeerDown& m, Now) {
 
 void WorkerRouting::handle(const PeerGone& m, Now) {
   handoff_.peer_gone(m.slot);
+  draining_.peer_down(m.slot);
   confirmed_ = links_.peer_gone(m.slot, handed_back_);
   take_back();
   settle_confirmed();
@@ -200,12 +204,15 @@ void WorkerRouting::tick_hints() {
   if (hint_replay_.unflushed().take_barrier_wanted()) worker_.ports.to_control(FlushBarrierWanted{});
   shared_.replay_unmatched(!routes_are_unknown(), now_,
                            [this](cluster::RouteMatch& match) { queues_.skip_consumers(match); });
+  if (!draining_.empty()) shared_.note_missing_members(now_);
   if (shared_.hints().replicated()) shared_.tick(complete_, now_);
   handoff_.tick(now_);
   watch_hint_limit();
   std::vector<std::string> full = handoff_.full_nodes();
   if (std::exchange(full_nodes_, full) != full)
     worker_.ports.to_control(FullBuffers{worker_.self, std::move(full)});
+  std::vector<RecoveryTask> held = handoff_.tasks();
+  if (std::exchange(held_, held) != held) worker_.ports.to_control(HintsHeld{worker_.self, std::move(held)});
 }
 
 }  // namespace meshmq::node

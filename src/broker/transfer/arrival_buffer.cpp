@@ -70,6 +70,20 @@ bool ArrivalBuffer::has_room_for_id(Session& session, std::size_t limit) const {
   return has_room;
 }
 
+void ArrivalBuffer::expire(Session& session, Now now) {
+  release_held(session, now);
+  drop_cutover(session);
+  // Dormancy decides merges, so it ends on time.
+  session.end_dormancy(world_.config.node_name);
+  const bool judges_hints = !session.arrival->former_owners.empty() || !session.arrival->offered.empty();
+  if (judges_hints && session.journal && !world_.journal.dedup_ids_expire()) {
+    world_.log.mark(marks::move_remembered);
+    return settle(session, now);
+  }
+  session.moving = Moving::none;
+  session.arrival.reset();
+}
+
 void ArrivalBuffer::tick(Now now) {
   if (holding_.copies != 0) forget_released();
   if ((!buffering_.empty() || !lingering_.empty()) && !std::exchange(handling_due_, true))
@@ -89,13 +103,8 @@ bool ArrivalBuffer::handle_due(Budget& budget, Now now) {
   for (; !lingering_.empty() && lingering_.front().first <= now.mono; budget.spend(1)) {
     if (budget.exhausted()) return false;
     Session* session = world_.sessions.find(lingering_.front().second);
-    if (session != nullptr && session->moving == Moving::settled && is_due(*session, now)) {
-      release_held(*session, now);
-      drop_cutover(*session);
-      session->end_dormancy(world_.config.node_name);
-      session->moving = Moving::none;
-      session->arrival.reset();
-    }
+    if (session != nullptr && session->moving == Moving::settled && is_due(*session, now))
+      expire(*session, now);
     lingering_.pop_front();
   }
   handling_due_ = false;
@@ -138,8 +147,10 @@ bool ArrivalBuffer::take_direct(Session& session, const Outgoing& outgoing, Now 
 /// A message for a group can come out of order, and so can one of QoS 0 when its link has been reconnected.
 void ArrivalBuffer::note_residence(Session& session, const Outgoing& outgoing) const {
   Residence& residence = session.arrival->residence;
-  if (outgoing.group || outgoing.message->qos() == mqtt::QoS::at_most_once) return;
-  if (session.arrival->former_owners.empty() || !residence.has_begun(barriers_passed_)) return;
+  if (outgoing.group || session.arrival->former_owners.empty()) return;
+  if (!residence.has_begun(barriers_passed_)) return world_.log.mark(marks::residence_awaits_barrier);
+  if (outgoing.message->qos() == mqtt::QoS::at_most_once)
+    return world_.log.mark(marks::residence_ignores_qos0);
   if (session.arrival->relaying) world_.log.mark(marks::residence_while_relaying);
   if (!residence.note(*outgoing.message)) ++world_.metrics.session_dedup_overflow;
 }

@@ -2,6 +2,7 @@
 // Messages between a node's threads about durable sessions.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -11,12 +12,17 @@
 #include "broker/delivery/evictions.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "cluster/routing/slot.hpp"
+#include "node/contract/recovery_task.hpp"
 #include "node/contract/store.hpp"
 
 namespace meshmq::broker {
 struct BacklogMessage;
 struct ReplayedSession;
 }  // namespace meshmq::broker
+
+namespace meshmq::cluster {
+class RouteReader;
+}
 
 namespace meshmq::node {
 
@@ -46,7 +52,8 @@ struct JournalBarrier {
 /// Answers a SessionExport in place of SessionExported, as long as a long queue is being streamed.
 struct BacklogPageRead {
   std::string client_id;
-  std::string page;  ///< empty: the stream has been cancelled
+  std::string page;             ///< empty: the stream has been cancelled
+  std::size_t queue_bytes = 0;  ///< of its messages, counted as in SessionMeasured
 };
 /// Answers a SessionExport whose session exceeds its `bytes_max`, and has not been touched.
 struct SessionMeasured {
@@ -60,6 +67,15 @@ struct BacklogStaged {
 /// Answer to HandOverHints: the successor has committed them.
 struct HintsHandedOver {
   std::uint64_t round = 0;
+};
+/// A worker's outboxes that are not empty. It is sent when they change.
+struct HintsHeld {
+  broker::WorkerIndex worker;
+  std::vector<RecoveryTask> outboxes;
+};
+/// Answer to DrainGroups.
+struct GroupsDrained {
+  std::uint64_t ticket = 0;
 };
 struct MessagesEvicted {
   broker::Evictions evictions;
@@ -117,6 +133,10 @@ struct EnableWorkerAcks {
 /// Members whose routes this process does not know yet: see HintedHandoff.
 struct UnmetMembers {
   std::vector<std::string> nodes;
+  /// For some of them, a peer has supplied the topics that they need: see StoppedMembers.
+  std::map<std::string, std::shared_ptr<const cluster::RouteReader>> filters{};
+
+  friend bool operator==(const UnmetMembers&, const UnmetMembers&) = default;
 };
 /// The former owner of a session waits until everything that it has sent is committed here.
 struct CommitSession {
@@ -153,6 +173,12 @@ struct SessionPromoted {
 struct HintsInherited {
   std::vector<broker::JournalHint> envelopes;
 };
+/// See DrainingLinks.
+struct DrainGroups {
+  std::vector<cluster::Slot> nodes;
+  std::uint64_t ticket = 0;
+  bool departs = false;  ///< this node, not those
+};
 /// See HintHandover. It cancels an earlier round.
 struct HandOverHints {
   cluster::Slot successor;
@@ -175,6 +201,10 @@ struct AssignWills {
 /// See Dispatcher::expect_duplicates().
 struct ExpectDuplicates {
   std::vector<std::uint64_t> ids;
+};
+/// See HintReplay::repeat_beside().
+struct RepeatReplay {
+  cluster::Slot slow;
 };
 /// See UnflushedPeers.
 struct ExpectStragglers {
@@ -200,6 +230,10 @@ struct SessionPlacement {
   bool holds_commits = false;  ///< see ReplicationStreams::holds_commits()
   std::vector<cluster::Slot> promoting_peers{};
   bool promoting_here = false;
+  /// Running nodes that have all routes of their sessions, but will discard those sessions after a failover.
+  std::vector<cluster::Slot> provisional{};
+  /// The replay targets whose routes are beyond doubt. They need only the hints that match those routes.
+  cluster::SlotSet known_routes{};
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };

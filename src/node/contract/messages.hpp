@@ -293,18 +293,17 @@ struct ToControlQueues {
 struct ToControlIntegration {
   std::shared_ptr<IntegrationReport> report;
 };
-using ToControl =
-    OneOf<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased, RetainRequest,
-          DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
-          std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, AdmitAbandoned, ClientFlapping,
-          AccessReviewed, SessionClaim, SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported,
-          SessionImported, SessionRelay, SessionAdopted, SessionDescribed, SessionExpected, BoundClaim,
-          BindingChecked, FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped, SentAway,
-          ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
-          WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
-          BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
-          HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone, SessionMeasured, FullBuffers,
-          InvariantViolated, ToControlIntegration, ToControlQueues, std::unique_ptr<CommandRequest>>;
+using ToControl = OneOf<
+    SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased, RetainRequest,
+    DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>, std::unique_ptr<AdmitRequest>,
+    AdmitMore, AdmitNoMore, AdmitAbandoned, ClientFlapping, AccessReviewed, SessionClaim, SessionUnclaimed,
+    SessionRegistered, SessionReleased, SessionExported, SessionImported, SessionRelay, SessionAdopted,
+    SessionDescribed, SessionExpected, BoundClaim, BindingChecked, FlushBarrierPassed, FlushBarrierWanted,
+    WillLeft, WillDropped, SentAway, ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges,
+    JournalStored, WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier,
+    LongQueuesListed, BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
+    HintsHandedOver, HintsHeld, GroupsDrained, MovableSessions, QuotaUsed, SubscriberGone, SessionMeasured,
+    FullBuffers, InvariantViolated, ToControlIntegration, ToControlQueues, std::unique_ptr<CommandRequest>>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -349,7 +348,7 @@ struct PeerGone {
 struct MembersChanged {
   bool alone = true;         ///< there are no other members, reachable or not
   bool complete = true;      ///< all others are reachable
-  bool may_resend = false;   ///< see absent_nodes_may_resend()
+  bool may_resend = false;   ///< see RecoveryReports::hints_may_exist()
   bool older_nodes = false;  ///< a member is not known to have cluster::wire::feature_identity
   bool legacy_ids = false;   ///< the same for cluster::wire::feature_message_ids
 
@@ -557,9 +556,9 @@ using ToWorker =
           RestoreEnd, JournalOpened, SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten,
           EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
           SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, KeepExpired,
-          ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues,
-          StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints,
-          FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration,
-          ToWorkerQueues, CommandsDone>;
+          ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, RepeatReplay, DrainGroups,
+          ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus,
+          HandOverHints, FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed,
+          ToWorkerIntegration, ToWorkerQueues, CommandsDone>;
 
 }  // namespace meshmq::node

@@ -52,6 +52,21 @@ bool HintedHandoff::has_link(const std::string& node) const {
   return found != peers_.end() && found->second.slot.has_value();
 }
 
+bool HintedHandoff::is_unmet_for(const std::string& node, std::string_view topic) const {
+  const auto supplied = unmet_.filters.find(node);
+  if (supplied == unmet_.filters.end()) return std::ranges::count(unmet_.nodes, node) != 0;
+  cluster::RouteMatch match;
+  supplied->second->match(topic, match);
+  if (match.slots.empty()) worker_.log.mark(marks::supplied_routes_spare_hint);
+  return !match.slots.empty();
+}
+
+bool HintedHandoff::has_unmet_for(std::string_view topic) const {
+  return !hint_replay_.stale_routes().empty() ||
+         std::ranges::any_of(unmet_.nodes,
+                             [&](const std::string& node) { return is_unmet_for(node, topic); });
+}
+
 void HintedHandoff::peer_up(const PeerUp& up, Now now) {
   Peer& peer = peers_[up.node];
   if (std::exchange(peer.slot, up.slot).has_value()) return;
@@ -63,7 +78,8 @@ void HintedHandoff::peer_up(const PeerUp& up, Now now) {
 }
 
 void HintedHandoff::peer_gone(Slot slot) {
-  for (auto& [node, box] : outboxes_.all()) box.forget_recipients();
+  for (auto& [node, box] : outboxes_.all())
+    box.forget_recipient(slot, !has_link(node) || peers_.at(node).slot == slot);
   hint_replay_.peer_gone(slot);
   std::erase_if(peers_, [&](const auto& item) {
     if (item.second.slot != slot) return false;
@@ -103,12 +119,25 @@ std::vector<std::string> HintedHandoff::full_nodes() const {
   return nodes;
 }
 
-bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
+std::vector<RecoveryTask> HintedHandoff::tasks() const {
+  std::vector<RecoveryTask> found;
+  for (const auto& [node, box] : outboxes_.all()) {
+    if (box.bytes() == 0) continue;
+    const bool replays =
+        hint_replay_.complete() && (links_.reaches(node) || box.first_number() != box.end_number());
+    found.push_back(
+        {replays ? RecoveryTask::Kind::replaying : RecoveryTask::Kind::buffering, node, box.bytes()});
+  }
+  return found;
+}
+
+bool HintedHandoff::lacks_room(std::string_view topic, const cluster::RouteMatch& match) const {
   const auto is_full = [this](const std::string& node) {
     return guaranteed_bytes(node) >= worker_.config.forward_keep_bytes;
   };
   const auto is_full_destination = [&](const auto& item) {
-    return item.second.slot && match.away.contains(*item.second.slot) && is_full(item.first);
+    const bool is_away = item.second.slot && match.away.contains(*item.second.slot);
+    return (is_away || is_provisional_destination(item.second, match)) && is_full(item.first);
   };
   const auto is_full_of_unrouted = [&](const std::string& node) {
     const auto peer = peers_.find(node);
@@ -117,7 +146,10 @@ bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
     worker_.log.mark(marks::full_buffer_spares_others);
     return false;
   };
-  return std::ranges::any_of(unmet_, is_full) ||
+  const auto is_full_unmet = [&](const std::string& node) {
+    return is_full(node) && is_unmet_for(node, topic);
+  };
+  return std::ranges::any_of(unmet_.nodes, is_full_unmet) ||
          std::ranges::any_of(hint_replay_.stale_routes(), is_full_of_unrouted) ||
          std::ranges::any_of(peers_, is_full_destination);
 }
@@ -182,17 +214,31 @@ bool HintedHandoff::keep_for_unmet(const mqtt::MessagePtr& message, const cluste
                                    Now now) {
   if (!enabled()) return false;
   bool saved = false;
-  for (const std::string& node : unmet_) {
-    if (keep_unrouted(node, message, match, now)) saved = true;
+  for (const std::string& node : unmet_.nodes) {
+    if (is_unmet_for(node, message->topic()) && keep_unrouted(node, message, match, now)) saved = true;
   }
   for (const std::string& node : hint_replay_.partitioned()) {
-    if (std::ranges::count(unmet_, node) == 0 && keep_unrouted(node, message, match, now)) saved = true;
+    if (!is_unmet_for(node, message->topic()) && keep_unrouted(node, message, match, now)) saved = true;
   }
   for (const std::string& node : hint_replay_.stale_routes()) {
     peers_[node].unrouted_bytes += message->footprint();
     if (hint_replay_.keep(node, message)) saved = true;
   }
   return saved;
+}
+
+bool HintedHandoff::keep_for_provisional(const mqtt::MessagePtr& message, const cluster::RouteMatch& match) {
+  bool saved = false;
+  for (const auto& [node, peer] : peers_) {
+    if (is_provisional_destination(peer, match) && enabled() && hint_replay_.keep(node, message))
+      saved = true;
+  }
+  return saved;
+}
+
+bool HintedHandoff::is_provisional_destination(const Peer& peer, const cluster::RouteMatch& match) const {
+  return peer.slot && match.slots.contains(*peer.slot) &&
+         std::ranges::count(hint_replay_.provisional(), *peer.slot) != 0;
 }
 
 bool HintedHandoff::keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,
@@ -245,7 +291,7 @@ void HintedHandoff::release_confirmed(const std::string& node, Peer& peer) {
 void HintedHandoff::expire_unsent(const std::string& node, Now now) {
   const WallMillis oldest =
       hint_replay_.is_guaranteed(node) ? 0 : now.wall - worker_.config.forward_keep.count();
-  const bool is_member = std::ranges::count(unmet_, node) != 0;
+  const bool is_member = std::ranges::count(unmet_.nodes, node) != 0;
   Outbox& box = outboxes_.of(node);
   while (const mqtt::Message* message = box.oldest_unconfirmed()) {
     if (is_member && oldest == 0 && message->created_at() < now.wall - worker_.config.forward_keep.count())

@@ -73,13 +73,16 @@ class Outbox {
   std::uint64_t end_number() const { return first_number_ + replay_.size(); }
   /// Returns the hint as sessions receive it, and marks it as offered.
   broker::JournalHint offer(std::uint64_t number);
+  std::string_view topic(std::uint64_t number) const {
+    return replay_[number - first_number_]->hint.message->topic();
+  }
   /// Returns nullptr if the message is not in this outbox.
   Recipients* find_recipients(const mqtt::Message& message);
   const Recipients& recipients(std::uint64_t number) const {
     return replay_[number - first_number_]->recipients;
   }
-  /// Forgets all recipients except this node. Call it when a link is dropped with its messages.
-  void forget_recipients();
+  /// Call it when the link in `slot` is dropped with its messages. `is_target`: it led to this outbox's node.
+  void forget_recipient(cluster::Slot slot, bool is_target);
   /// Ends the replay of the hints before `number`. With `suspend`, copies are kept for the node's own
   /// sessions, in case it returns after autoclean. They do not count in bytes().
   void end_replay_before(std::uint64_t number, bool suspend);

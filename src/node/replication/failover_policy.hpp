@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/coverage_marks.hpp"
 #include "cluster/members/quorum.hpp"
 #include "node/contract/peer_event.hpp"
 #include "node/replication/replication_context.hpp"
@@ -17,11 +18,6 @@ class FailoverPolicy {
  public:
   /// How long a client's request for a failover is valid.
   static constexpr Duration request_lifetime = std::chrono::seconds(15);
-
-  /// Turns this far apart mean that the process was suspended, and its peers may have closed their links.
-  static constexpr Duration suspension = std::chrono::seconds(4);
-  /// After a suspension, running peers have connected again within this time.
-  static constexpr Duration reconnect_wait = std::chrono::seconds(2);
 
   explicit FailoverPolicy(ReplicationContext& context) : context_(context) {}
 
@@ -42,11 +38,6 @@ class FailoverPolicy {
       node.dead = node.closed && no_listener;
     }
   }
-  /// Call in every turn.
-  void advance(Now now) {
-    if (last_turn_ && *last_turn_ + suspension <= now.mono) trusted_from_ = now.mono + reconnect_wait;
-    last_turn_ = now.mono;
-  }
   /// A client needs one of the node's sessions. False: a recent request is still valid.
   bool request(const std::string& name, Now now) {
     TimePoint& until = of(name, now).requested_until;
@@ -54,6 +45,12 @@ class FailoverPolicy {
     until = now.mono + request_lifetime;
     return true;
   }
+  /// A stopping node asks for its own failover, unless it has returned after `delay`.
+  void defer(const std::string& name, Duration delay, Now now) {
+    context_.log.mark(marks::failover_deferred);
+    of(name, now).requested_from = now.mono + delay;
+  }
+
   /// A crash alone does not promote a replica that is not `current`: its primary may return soon, with more.
   bool allows_promotion(const std::string& name, bool current, Now now) {
     Node& node = of(name, now);
@@ -61,13 +58,12 @@ class FailoverPolicy {
       node.seen = now.mono;
       return false;
     }
-    if (!context_.cluster.quorum().settled() || now.mono < trusted_from_) return false;
     if (current && is_fenced(name)) return true;
     const Duration silence = context_.config.dead_node_wills;
     const bool silent = silence > Duration(0) && node.seen + silence <= now.mono &&
                         !context_.cluster.announced_shutdown(name);
     return (node.dead && current) || silent || now.mono < node.requested_until ||
-           !context_.cluster.membership().is_member(name);
+           node.requested_from <= now.mono || !context_.cluster.membership().is_member(name);
   }
   /// Under pause_minority: an absent member that has failed or paused. Its current replica is promoted at
   /// once, and an outdated one only when an operator removes it.
@@ -107,6 +103,7 @@ class FailoverPolicy {
     TimePoint since{};
     TimePoint seen{};  ///< by any running node
     TimePoint requested_until{};
+    TimePoint requested_from = TimePoint::max();
     bool lost = false;
     bool closed = false;
     bool dead = false;
@@ -118,8 +115,6 @@ class FailoverPolicy {
   }
 
   ReplicationContext& context_;
-  std::optional<TimePoint> last_turn_;
-  TimePoint trusted_from_{};  ///< until then, a missing link says nothing about its node
   std::map<std::string, Node> nodes_;
   std::map<std::pair<std::string, std::uint64_t>, End> ends_;
 };

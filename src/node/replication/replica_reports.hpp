@@ -31,6 +31,9 @@ class ReplicaReports {
   const std::map<std::string, replica_wire::Report>& reports() const { return reports_; }
   const replica_wire::Report* report_of(const std::string& node) const;
   bool all_have_reported() const;
+  bool has_room(const std::string& node) const {
+    return reports_.contains(node) && reports_.at(node).has_room;
+  }
   /// The report of the replica's primary, even under a new name; nullptr: it is not running.
   const replica_wire::Report* primary_of(const ReplicaInfo& replica) const;
 
@@ -39,7 +42,9 @@ class ReplicaReports {
   bool is_outdated(const ReplicaInfo& replica) const;
   /// The latest term of this primary's latest journal has been promoted.
   bool is_promoted(const std::string& primary) const;
-  bool is_being_promoted(const std::string& primary) const;
+  /// The running node that promotes a replica of this primary; empty: none does.
+  std::string promoter_of(const std::string& primary) const;
+  bool is_being_promoted(const std::string& primary) const { return !promoter_of(primary).empty(); }
   /// No running node has a better replica of that journal, or is promoting one.
   bool is_best(const ReplicaInfo& own) const;
   /// A replica of this running node is being promoted, or may be ahead of its disk.

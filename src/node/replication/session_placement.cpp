@@ -2,6 +2,8 @@
 
 #include "node/replication/session_replication.hpp"
 
+#include "base/coverage_marks.hpp"
+
 namespace meshmq::node {
 
 namespace {
@@ -12,6 +14,7 @@ void note_promotion(const ReplicationContext& context, const std::string& node, 
     found.promoting_here = true;
   } else if (const auto slot = context.cluster.slot_of(node)) {
     found.promoting_peers.push_back(*slot);
+    found.known_routes.erase(*slot);
   }
 }
 
@@ -53,17 +56,36 @@ SessionPlacement SessionReplication::placement(Now now) {
   return found;
 }
 
+/// The routes of such a node cover all sessions in its replicas. A damaged disk reports no term.
+bool SessionReplication::has_returned_intact(const std::string& node, const LogPosition& start) const {
+  const auto may_have_more = [&](const ReplicaInfo& replica) {
+    // A later term can have begun on an old disk.
+    const bool has_diverged =
+        replica.state >= ReplicaInfo::State::promoting && replica.position.term != start.term;
+    return replica.primary == node && (has_diverged || !start.includes(replica.position));
+  };
+  return recovery_.keeps_routes(node) && context_.cluster.replicator().in_sync_with(node) &&
+         !replica_reports_.any_replica(may_have_more);
+}
+
 void SessionReplication::locate_running(const std::string& node, SessionPlacement& found, Now now) {
   const bool is_self = node == context_.config.name;
   if (!is_self && !context_.supports_replicas(node)) return;
   if (!is_self) found.replay_targets.push_back(*context_.cluster.slot_of(node));
   const replica_wire::Report* report = replica_reports_.report_of(node);
   if (report != nullptr && report->settled && !replica_reports_.is_contested(node) &&
-      (is_self || context_.cluster.replicator().in_sync_with(node)))
+      (is_self || context_.cluster.replicator().in_sync_with(node))) {
+    if (!is_self && std::ranges::count(found.partitioned, node) == 0)
+      found.known_routes.insert(found.replay_targets.back());
     return;
+  }
   found.missing.push_back(node);
   // Every message is stored as a hint for a node with stale routes, so that state must not last.
   const bool may_discard = report != nullptr && !report->settled && replica_reports_.is_being_promoted(node);
+  if (may_discard && !is_self && has_returned_intact(node, report->start)) {
+    context_.log.mark(marks::intact_routes_trusted);
+    return found.provisional.push_back(*context_.cluster.slot_of(node));
+  }
   if (may_discard || failover_.age_of(node, now) < 2 * context_.config.start_wait)
     found.stale_routes.push_back(node);
 }
@@ -79,9 +101,11 @@ void SessionReplication::locate_absent(const std::string& node, SessionPlacement
   const bool promoted =
       !has_replica && replica_reports_.is_promoted(node) && !context_.cluster.seen_by_others(node);
   (promoted ? found.promoted : found.missing).push_back(node);
+  const std::uint64_t met = failover_.incarnation_of(node);
+  const std::uint64_t last_known = met != 0 ? met : supplied_incarnation(node);
   // Routes end with a node's membership, and are incomplete if the node returned with less data.
   const bool had_less = replica_reports_.any_replica([&](const ReplicaInfo& replica) {
-    return replica.primary == node && replica.included_by != failover_.incarnation_of(node);
+    return replica.primary == node && replica.included_by != last_known;
   });
   if (!is_member || had_less) found.stale_routes.push_back(node);
 }

@@ -5,17 +5,19 @@
 #include <algorithm>
 
 #include "broker/contract/queues/lane_name.hpp"
-#include "node/contract/absent_nodes.hpp"
 #include "node/replication/promotion_rules.hpp"
-#include "node/replication/rack_order.hpp"
+#include "node/replication/replica_candidates.hpp"
 
 namespace meshmq::node {
 
 SessionReplication::SessionReplication(const ReplicationContext& context, std::uint64_t incarnation,
-                                       Sessions& sessions, FlushBarriers& flush_barriers, Alarms& alarms)
+                                       Sessions& sessions, FlushBarriers& flush_barriers,
+                                       RecoveryReports& recovery, const SilenceJudge& silence, Alarms& alarms)
     : context_(context),
       incarnation_(incarnation),
       moves_(sessions.moves()),
+      recovery_(recovery),
+      silence_(silence),
       alarms_(alarms),
       promotion_(context_, held_, replica_reports_, moves_, flush_barriers),
       peers_buffers_(flush_barriers) {
@@ -66,7 +68,6 @@ void SessionReplication::loaded(bool damaged, Now now) {
   if (damaged) streams_.distrust_disk();
   damaged_ = damaged;
   replicated_at_ = now.mono;
-  promotion_wait_ = context_.config.promotion_wait_per_session * static_cast<int>(context_.journal.size());
   stage_ = Stage::asking;
   moves_.suspend();
   context_.cluster.quorum().settled() && context_.cluster.contact().awaited(now).empty()
@@ -103,9 +104,13 @@ void SessionReplication::settle(Now now) {
   }
   const Duration waited = now.mono - *asking_since_;
   const Duration timeout = context_.config.start_wait;
-  const Duration longest = timeout + promotion_wait_ + context_.config.extra_replay_wait();
+  const std::string promoter = replica_reports_.promoter_of(context_.config.name);
+  // Time counts only while the promoting node has no room, so that its disk cannot block both copies.
+  if (stage_ == Stage::asking && has_room(promoter)) promoter_healthy_at_ = now.mono;
+  const TimePoint deadline =
+      std::max(*asking_since_, promoter_healthy_at_) + timeout + context_.config.extra_replay_wait();
   if (stage_ == Stage::giving_up) {
-    if (waited >= longest + broker::SessionJournal::disk_timeout) serve(now);
+    if (deadline + broker::SessionJournal::disk_timeout <= now.mono) serve(now);
     return;
   }
   const bool all_known = (quorum.enabled() || context_.cluster.contact().awaited(now).empty()) &&
@@ -113,7 +118,7 @@ void SessionReplication::settle(Now now) {
                          !replica_reports_.is_contested(context_.config.name);
   if (!all_known && waited < timeout) return;
   // Serving now would leave two of each session, to be merged one by one.
-  if ((waited < longest || quorum.enabled()) && replica_reports_.is_being_promoted(context_.config.name)) {
+  if (!promoter.empty() && (has_room(promoter) || now.mono < deadline || quorum.enabled())) {
     if (waited >= timeout) context_.log.mark(marks::start_awaits_promotion);
     if (std::exchange(awaits_promotion_, true)) return;
     review_due_ = true;
@@ -140,6 +145,7 @@ void SessionReplication::settle(Now now) {
 void SessionReplication::serve(Now now) {
   if (std::exchange(stage_, Stage::serving) == Stage::serving) return;
   streams_.begin(now);
+  has_served_ = true;
   review_due_ = true;
   hold_for_restored(false);
   assign_wills();
@@ -157,6 +163,7 @@ void SessionReplication::assign_wills() {
 }
 
 void SessionReplication::clients_are_gone() {
+  handover_ends_ = now_.mono + context_.config.handover_wait;
   if (streams_.chosen().empty()) return;
   awaits_disconnections_ = true;
   context_.journal.await_workers([this](Now) {
@@ -171,13 +178,14 @@ bool SessionReplication::is_undisputed() const {
 }
 
 /// A client asks for the failover of its session, but nobody would for a lane that the handover has left.
+/// The node has the unused part of cluster.handover_wait to return, which spares the copy of a failover.
 void SessionReplication::give_up_lanes() {
   const Config& config = context_.config;
   if (config.handover_wait == Duration(0) || context_.cluster.available_peers().empty() ||
       !failover_.request(config.name, now_))
     return;
   if (std::ranges::any_of(moves_.client_ids(), [](const std::string& id) { return broker::is_lane(id); }))
-    context_.broadcast(replica_wire::Promote{config.name});
+    context_.broadcast(replica_wire::Promote{config.name, std::max(handover_ends_ - now_.mono, Duration(0))});
 }
 
 bool SessionReplication::wind_up() {
@@ -245,7 +253,7 @@ void SessionReplication::receive(const std::string& node, const replica_wire::Ro
 }
 
 void SessionReplication::receive(const std::string&, const replica_wire::Promote& f, Now now) {
-  failover_.request(f.primary, now);
+  f.delay == Duration(0) ? (void)failover_.request(f.primary, now) : failover_.defer(f.primary, f.delay, now);
   review_due_ = true;
 }
 
@@ -410,7 +418,6 @@ bool SessionReplication::rows_are_missing() {
 void SessionReplication::write_rows(Now now) {
   if (stage_ == Stage::off) return;
   now_ = now;
-  failover_.advance(now);
   if (context_.journal.size() != 0 && !replica_reports_.any_durable()) context_.changed = true;
   if (stage_ != Stage::serving) settle(now);
   streams_.advance(now);
@@ -424,12 +431,14 @@ void SessionReplication::write_rows(Now now) {
 void SessionReplication::review(Now now) {
   review_due_ = false;
   reviewed_at_ = now.mono;
-  std::vector<std::string> nodes = candidates();
+  std::vector<std::string> nodes = replica_candidates(context_, replica_reports_, streams_);
   std::stable_partition(nodes.begin(), nodes.end(), [this](const std::string& node) {
     return has_room(node) || streams_.complete_replica(node) == 0;
   });
   streams_.choose(std::move(nodes), now);
   partitions_.review(now);
+  recovery_.set_broken_links(!partitions_.known().empty());
+  recovery_.set_keeps_routes(keeps_routes() && replica_reports_.is_being_promoted(context_.config.name));
   end_holding_back(now);
   if (context_.changed) report();
   for (auto it = held_.all().begin(); it != held_.all().end();) {
@@ -438,48 +447,16 @@ void SessionReplication::review(Now now) {
   }
   if (context_.changed) report();
   if (SessionPlacement found = placement(now); found != told_) {
+    // Workers must see the routes before they rely on them.
+    const auto is_news = [&](Slot slot) {
+      return found.known_routes.contains(slot) && !(told_ && told_->known_routes.contains(slot));
+    };
+    if (std::ranges::any_of(found.replay_targets, is_news)) context_.cluster.replicator().commit_routes();
     told_ = std::move(found);
     tell_workers(context_.ports, context_.config.workers,
                  PlacementChanged{std::make_shared<const SessionPlacement>(*told_)});
   }
   moves_.replicas_changed(now);
-}
-
-/// The names form a ring, so that every node holds as many replicas as it has.
-std::vector<std::string> SessionReplication::candidates() const {
-  std::vector<std::string> nodes = context_.cluster.available_peers();
-  std::erase_if(nodes, [this](const std::string& node) {
-    const replica_wire::Report* report = replica_reports_.report_of(node);
-    // A node without room keeps its replica as the last choice, since StoreLimit then bounds the backlog.
-    const bool keeps = streams_.complete_replica(node) != 0 &&
-                       context_.cluster.has_feature(node, cluster::wire::feature_free_space);
-    return !context_.supports_replicas(node) || (report != nullptr && !report->has_room && !keeps);
-  });
-  std::rotate(nodes.begin(), std::upper_bound(nodes.begin(), nodes.end(), context_.config.name), nodes.end());
-  prefer_other_racks(nodes, context_.cluster);
-  return nodes.empty() ? stopping_candidates() : nodes;
-}
-
-/// The last replica stays on a node that stops, whose disk then has the sessions that it has handed over.
-std::vector<std::string> SessionReplication::stopping_candidates() const {
-  const cluster::Cluster& cluster = context_.cluster;
-  const std::vector<std::string> available = cluster.available_peers();
-  const std::vector<std::string> chosen = streams_.chosen();
-  std::vector<std::string> nodes;
-  for (const std::string& node : cluster.membership().others()) {
-    if (!cluster.running(node) || std::ranges::count(available, node) != 0 ||
-        !cluster.has_feature(node, cluster::wire::feature_last_replica))
-      continue;
-    if (std::ranges::count(chosen, node) != 0) {
-      context_.log.mark(marks::last_replica_kept);
-      nodes.insert(streams_.complete_replica(node) != 0 ? nodes.begin() : nodes.end(), node);
-    } else if (has_room(node)) {
-      nodes.push_back(node);
-    }
-  }
-  std::stable_partition(nodes.begin(), nodes.end(),
-                        [&](const std::string& node) { return std::ranges::count(chosen, node) != 0; });
-  return nodes;
 }
 
 void SessionReplication::end_holding_back(Now now) {
@@ -515,8 +492,8 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
   const bool due = primary != nullptr ||
                    failover_.allows_promotion(replica.primary,
                                               replica.exact && !replica_reports_.is_outdated(replica), now);
-  const bool able = stage_ == Stage::serving && !ending_ && !promotions_suspended_ && !promotion_.busy() &&
-                    replica.is_usable() && held_.is_on_disk(replica);
+  const bool able = stage_ == Stage::serving && !ending_ && (primary != nullptr || silence_.can_judge(now)) &&
+                    !promotion_.busy() && replica.is_usable() && held_.is_on_disk(replica);
   if (!due || !able || !replica_reports_.all_have_reported() || !replica_reports_.is_best(replica)) return;
   if (!awaits_rival(replica, context_, held_back_))
     promotion_.begin(id, holder_of_wills(replica, context_.cluster, replica_reports_, failover_));
@@ -554,9 +531,8 @@ void SessionReplication::tick(Now now) {
                            std::max(context_.config.session_copies, context_.config.session_copies_min);
   const bool room = !ending_ && !avoided && context_.journal.disk().complaint().empty();
   if (std::exchange(has_room_, room) != room) context_.changed = true;
-  // A paused node sends the originals when it returns, however late.
-  if (context_.cluster.quorum().enabled() && !duplicates_.empty() &&
-      absent_nodes_may_resend(context_.cluster)) {
+  // An absent node sends the originals when it returns, however late.
+  if (!duplicates_.empty() && recovery_.hints_may_exist()) {
     for (auto& [id, until] : duplicates_) until = now.mono + context_.config.forward_keep;
   }
   if (std::erase_if(duplicates_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
@@ -583,6 +559,14 @@ void SessionReplication::watch_replicas(Now now) {
       text += "; publishes to them are not acknowledged (cluster.session_copies_min)";
   }
   alarms_.set("session_copies_missing", text, now);
+}
+
+void SessionReplication::list_tasks(std::vector<RecoveryTask>& tasks) const {
+  streams_.list_tasks(tasks);
+  if (promotion_.busy()) tasks.push_back(promotion_.task());
+  if (stage_ != Stage::asking) return;
+  if (std::string promoter = replica_reports_.promoter_of(context_.config.name); !promoter.empty())
+    tasks.push_back({RecoveryTask::Kind::waiting, std::move(promoter)});
 }
 
 std::string_view SessionReplication::check() const {

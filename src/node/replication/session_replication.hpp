@@ -5,6 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "node/contract/silence_judge.hpp"
+#include "node/forwarding/recovery_reports.hpp"
 #include "node/replication/failover_policy.hpp"
 #include "node/replication/held_back_replicas.hpp"
 #include "node/replication/partial_partitions.hpp"
@@ -27,10 +29,13 @@ class SessionReplication final : public ControlPart {
   static constexpr Duration alarm_wait = std::chrono::seconds(2);
 
   SessionReplication(const ReplicationContext& context, std::uint64_t incarnation, Sessions& sessions,
-                     FlushBarriers& flush_barriers, Alarms& alarms);
+                     FlushBarriers& flush_barriers, RecoveryReports& recovery, const SilenceJudge& silence,
+                     Alarms& alarms);
 
   /// Called after a failover with the sessions that may move on to other nodes.
   std::function<void(const std::vector<std::string>& client_ids, Now)> on_movable;
+  /// See StoppedMembers.
+  std::function<std::uint64_t(const std::string& node)> supplied_incarnation;
 
   // --- start and shutdown
   static bool owns(std::string_view key);
@@ -40,6 +45,8 @@ class SessionReplication final : public ControlPart {
   void restored(Now now) { asking_since_ = now.mono; }
   /// The node knows which sessions are its own.
   bool ready() const { return stage_ == Stage::off || stage_ == Stage::serving; }
+  /// The sessions from the disk may be failing over. Their routes must stay even if they expire here.
+  bool keeps_routes() const { return stage_ == Stage::asking && !has_served_; }
   /// Shutdown: nothing is promoted any more. True while primaries are still moving their replicas away.
   bool wind_up();
   /// A shutdown has disconnected all clients.
@@ -69,19 +76,16 @@ class SessionReplication final : public ControlPart {
 
   /// Asks for this node's own replica to be promoted as soon as its links have closed.
   void request_own_failover() { context_.broadcast(replica_wire::Promote{context_.config.name}); }
-  /// While this node has cut itself off, the silence of the others says nothing about them.
-  void suspend_promotions(bool on) { promotions_suspended_ = on; }
   /// All nodes have restarted, and this member has not done so yet.
   bool may_start_later(const std::string& node) {
     return stage_ != Stage::off && !replica_reports_.has_survivor() &&
            failover_.is_expected_back(node, now_) && context_.config.dead_node_wills != Duration(0);
   }
   bool any_durable() const { return replica_reports_.any_durable(); }
+  bool knows_routes(Slot slot) const { return told_ && told_->known_routes.contains(slot); }
   /// Whether that node has reported a working disk.
-  bool has_room(const std::string& node) const {
-    const replica_wire::Report* report = replica_reports_.report_of(node);
-    return report != nullptr && report->has_room;
-  }
+  bool has_room(const std::string& node) const { return replica_reports_.has_room(node); }
+  void list_tasks(std::vector<RecoveryTask>& tasks) const;
   const ReplicationStreams& streams() const { return streams_; }
   std::uint64_t promoted_sessions() const { return promotion_.promoted_sessions(); }
   /// The first invariant that is violated, as a literal; empty: none.
@@ -133,8 +137,6 @@ class SessionReplication final : public ControlPart {
   void serve(Now now);
   void hold_for_restored(bool on);
   void assign_wills();
-  std::vector<std::string> candidates() const;
-  std::vector<std::string> stopping_candidates() const;
   bool is_building_replica(const std::string& primary) const;
   void end_holding_back(Now now);
   void judge(ReplicaId id, StoredReplica& replica, Now now);
@@ -153,12 +155,15 @@ class SessionReplication final : public ControlPart {
 
   // --- session_placement.cpp
   SessionPlacement placement(Now now);
+  bool has_returned_intact(const std::string& node, const LogPosition& start) const;
   void locate_running(const std::string& node, SessionPlacement& found, Now now);
   void locate_absent(const std::string& node, SessionPlacement& found) const;
 
   ReplicationContext context_;
   const std::uint64_t incarnation_;
   SessionMoves& moves_;
+  RecoveryReports& recovery_;
+  const SilenceJudge& silence_;
   Alarms& alarms_;
   ReplicationStreams streams_{context_};
   ReplicaStore held_{context_};
@@ -174,18 +179,19 @@ class SessionReplication final : public ControlPart {
   ReplicaComparisons comparisons_{context_, streams_};
   Stage stage_ = Stage::off;
   std::optional<TimePoint> asking_since_;
-  Duration promotion_wait_{0};
-  bool awaits_promotion_ = false;  ///< beyond cluster.start_wait
-  bool holding_ = false;           ///< restored sessions wait for the messages that peers have buffered
+  TimePoint promoter_healthy_at_{};  ///< when a node with room was last promoting this node's replica
+  bool awaits_promotion_ = false;    ///< beyond cluster.start_wait
+  bool holding_ = false;             ///< restored sessions wait for the messages that peers have buffered
   bool damaged_ = false;
+  bool has_served_ = false;
   bool interrupted_ = false;  ///< a pause has interrupted a promotion, whose sessions no replica may have
   bool wills_assigned_ = false;
   bool ending_ = false;
-  bool promotions_suspended_ = false;
   bool awaits_disconnections_ = false;
   bool has_room_ = true;
   bool review_due_ = true;
   TimePoint reviewed_at_{};
+  TimePoint handover_ends_{};
   Now now_;  ///< of the last iteration
   std::optional<SessionPlacement> told_;
   TimePoint replicated_at_{};                      ///< the last time that no replica was missing

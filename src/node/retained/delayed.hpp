@@ -59,15 +59,18 @@ class Delayed {
   bool add(const mqtt::MessagePtr& message, WallMillis due, Now now);
   /// Publishes the messages that are due. `running_nodes` is sorted and includes this node; `alone`: there
   /// are no other members. Call at least every second.
+  /// `outdated`: the rows may lack recent deletions, so whatever a peer may have published has to wait.
   using Publish = std::function<void(const mqtt::MessagePtr&, const std::string& key)>;
-  void tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish, Now now);
+  void tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish, Now now,
+            bool outdated = false);
   /// Answer to Publish. The row is erased only if the message is `committed`; otherwise it is tried again.
   void published(const std::string& key, bool committed, Now now);
   /// Before this node stops or leaves: publishes nothing more until resume(). To be polled. True: no message
   /// is both published and still stored, which would make another node repeat it, or `drain_time` is over.
   bool suspend(Now now);
   void resume() { suspended_at_.reset(); }
-  /// A member that may be about to start, and whose rows here may be outdated. Its messages are left to it.
+  /// A member that runs behind a broken link or may be about to start, so its rows here may be outdated. Its
+  /// messages are left to it.
   std::function<bool(const std::string& node)> is_expected_back = [](const std::string&) { return false; };
   /// A cheap test of whether tick() may have work.
   bool any_due(Now now) const;

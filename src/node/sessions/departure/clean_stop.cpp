@@ -95,11 +95,13 @@ void CleanStop::advance(Now now) {
     stage_ = Stage::handover;
     handover_.begin(config_.handover_wait - std::chrono::duration_cast<Duration>(now.mono - since_), now);
   }
+  if (stage_ == Stage::handover) handover_.abandon_slow_copies(now);
   if (stage_ == Stage::handover && handover_.advance(now)) stage_ = Stage::hints;
   if (stage_ == Stage::hints &&
       (hand_over_hints(now) || since_ + config_.handover_wait + hints_wait <= now.mono))
     stage_ = Stage::copies;
-  if (stage_ == Stage::copies && may_close_links(now)) {
+  if (stage_ == Stage::copies && may_close_links(now)) stage_ = Stage::groups;
+  if (stage_ == Stage::groups && drain_groups(now)) {
     enter(Stage::links, now);
     cluster_.shut_down(moves_.session_count() == 0 && !moves_.asking() && journal_.size() == 0 &&
                        is_undisputed());

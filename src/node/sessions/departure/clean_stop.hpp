@@ -24,7 +24,7 @@ namespace meshmq::node {
 /// Disconnects the clients, hands sessions and hints over to running members, closes the links, and writes
 /// the remaining sessions to disk. Every stage has a time-out. Thread rule: one owner.
 ///
-///     clients -> sinks -> handover -> hints -> copies -> links -> sessions -> disk -> over
+///     clients -> sinks -> handover -> hints -> copies -> groups -> links -> sessions -> disk -> over
 class CleanStop final : public ControlPart {
  public:
   static constexpr Duration worker_wait = std::chrono::seconds(5);
@@ -54,6 +54,8 @@ class CleanStop final : public ControlPart {
   std::function<bool(Now)> drain_sinks = [](Now) { return true; };
   /// See Succession::hand_over().
   std::function<bool(Now)> hand_over_hints = [](Now) { return true; };
+  /// See GroupDrain::advance().
+  std::function<bool(Now)> drain_groups = [](Now) { return true; };
   /// Whether other nodes still depend on the replicas held here.
   std::function<bool()> is_needed = [] { return false; };
   std::function<void()> on_clients_gone = [] {};
@@ -78,6 +80,7 @@ class CleanStop final : public ControlPart {
     handover,
     hints,
     copies,
+    groups,
     links,
     sessions,
     disk,
