@@ -1,7 +1,9 @@
 #pragma once
-// One remote call from a hidden node of its own: what meshmq_ctl does.
+// Remote calls from a hidden node of its own: what meshmq_ctl does.
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +28,27 @@ struct RpcTarget {
   LocalAccess local{};          ///< tried first, if the node has it
   std::string previous_cookie{};
   bool allow_plaintext = false;
+};
+
+/// As rpc_call(), for several calls on one connection. The node closes it after a minute without a call.
+/// Thread rule: one thread at a time.
+class RpcConnection {
+ public:
+  /// A call fails within a tenth of a second once `is_cancelled` returns true.
+  explicit RpcConnection(
+      RpcTarget target, std::function<bool()> is_cancelled = [] { return false; });
+  ~RpcConnection();
+
+  /// The first call connects, and so does the next one after a failure.
+  tl::expected<erldist::Term, DialError> call(std::string_view module, std::string_view function,
+                                              const std::vector<erldist::Term>& arguments, Duration wait);
+
+ private:
+  class Channel;
+
+  const RpcTarget target_;
+  const std::function<bool()> is_cancelled_;
+  std::unique_ptr<Channel> channel_;
 };
 
 /// Connects as `meshmq_ctl<pid>@<host of the target>`, calls module:function(arguments), returns what it
