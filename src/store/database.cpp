@@ -17,6 +17,7 @@
 #include "node/segments/segment_store.hpp"
 #include "node/tables/quarantine_notes.hpp"
 #include "store/checked_open.hpp"
+#include "store/checkpoint.hpp"
 #include "store/disk_reserve.hpp"
 #include "store/rocks.hpp"
 
@@ -157,6 +158,23 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, const 
   return result;
 }
 
+Result<std::unique_ptr<Database>> Database::open_read_only(const std::string& path, Contents contents) {
+  rocksdb::DBOptions options = database_options();
+  options.create_if_missing = options.create_missing_column_families = false;
+  options.wal_recovery_mode = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
+  auto rocks = Rocks::open(path, options, Rocks::Mode::read_only);
+  if (!rocks) return tl::unexpected<Error>(std::move(rocks.error()));
+  std::unique_ptr<Database> result(new Database(path, contents, nullptr));
+  result->rocks_ = std::move(*rocks);
+  result->writable_ = fail(Errc::io, "the store " + path + " is read-only");
+  if (auto usable = result->check({}); !usable) return tl::unexpected<Error>(std::move(usable.error()));
+  return result;
+}
+
+Result<std::shared_ptr<const Checkpoint>> Database::checkpoint() const {
+  return writable_.and_then([this] { return Checkpoint::create(*rocks_); });
+}
+
 /// Also used instead of RocksDB's Resume(), which may keep the failed write-ahead log: the next write to it
 /// would abort the process.
 Result<void> Database::open_files(bool preallocates) {
@@ -186,7 +204,7 @@ Result<void> Database::open_files(bool preallocates) {
 Result<void> Database::check(const std::string& node) {
   std::string found;
   const rocksdb::Status status = rocks_->db->Get({}, format_key, &found);
-  if (status.IsNotFound()) {
+  if (status.IsNotFound() && writable_) {
     const node::StoreBatch batch{{node::about_store, format_key, std::to_string(format)},
                                  {node::about_store, node_key, node}};
     owner_ = node;
@@ -371,6 +389,7 @@ Result<void> Database::sync() {
 
 Result<std::unique_ptr<Database>> open_using_reserve(const std::string& path, const std::string& node,
                                                      Contents contents, const std::string& reserve) {
+  Checkpoint::remove_stale(path);
   auto opened = Database::open(path, node, contents);
   std::error_code error;
   if (opened || !is_out_of_space(opened.error()) || !std::filesystem::remove(reserve, error)) return opened;

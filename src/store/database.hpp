@@ -25,6 +25,7 @@ class SegmentStore;
 
 namespace meshmq::store {
 
+class Checkpoint;
 struct Rocks;
 
 /// Whether a write is fsynced before it returns. Without fsync it survives a crash of the process, but not of
@@ -47,6 +48,8 @@ class Database {
   static Result<std::unique_ptr<Database>> open(const std::string& path, const std::string& node,
                                                 Contents contents = Contents::tables,
                                                 rocksdb::Env* env = nullptr);
+  /// Changes no file. Only the const methods may be used.
+  static Result<std::unique_ptr<Database>> open_read_only(const std::string& path, Contents contents);
 
   ~Database();
 
@@ -63,6 +66,8 @@ class Database {
   /// Answers come in the order of the calls.
   using PageDone = std::function<void(Result<node::StorePage>)>;
   void read(node::StoreQuery query, PageDone done) const;
+  /// Has all writes so far, whether fsynced or not.
+  Result<std::shared_ptr<const Checkpoint>> checkpoint() const;
   /// Compactions wait for this call or the first write: they would slow the reading at a start.
   void start_compactions();
   /// Writes the batches in order. After a failure, a prefix of them is written, and the next one perhaps in
@@ -109,7 +114,7 @@ class Database {
   mutable ReadThread reader_;  ///< it uses rocks_, so it ends first
 };
 
-/// Opening needs space too: if the disk is full, the file of a DiskReserve is deleted.
+/// Opening needs space too, so stale checkpoints are deleted, and on a full disk the file of a DiskReserve.
 Result<std::unique_ptr<Database>> open_using_reserve(const std::string& path, const std::string& node,
                                                      Contents contents, const std::string& reserve);
 
