@@ -134,6 +134,7 @@ meshmq_e2e_test(api/roles)
 meshmq_e2e_test(api/taps)
 
 meshmq_e2e_test(browser/dashboard_acl)
+meshmq_e2e_test(browser/dashboard_backups)
 meshmq_e2e_test(browser/dashboard_dynsec)
 meshmq_e2e_test(browser/dashboard_names)
 meshmq_e2e_test(browser/dashboard_operating)
@@ -158,6 +159,8 @@ meshmq_e2e_test(clustering/readiness)
 meshmq_e2e_test(clustering/rejoining)
 meshmq_e2e_test(clustering/rolling_changes)
 
+meshmq_e2e_test(durability/lost_site)
+meshmq_e2e_test(durability/online_backup threads)
 meshmq_e2e_test(durability/acknowledged)
 meshmq_e2e_test(durability/backlog)
 meshmq_e2e_test(durability/backlog_pages)
@@ -203,6 +206,7 @@ meshmq_e2e_test(migration/saved_as)
 
 meshmq_e2e_test(operating/alerts)
 meshmq_e2e_test(operating/backups threads)
+meshmq_e2e_test(operating/import_preview)
 meshmq_e2e_test(operating/command_line)
 meshmq_e2e_test(operating/container_files)
 meshmq_e2e_test(operating/crash_report)
@@ -292,7 +296,7 @@ set_tests_properties(e2e.databases e2e.discovery e2e.storage e2e.security_keys_b
 # The walk through every page is the longest test, and Chromium alone keeps a core busy.
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl e2e.dashboard_operating e2e.dashboard_queues
-                     e2e.dashboard_policy e2e.dashboard_sso e2e.dashboard_dynsec
+                     e2e.dashboard_policy e2e.dashboard_sso e2e.dashboard_dynsec e2e.dashboard_backups
                      e2e.dashboard_tasks e2e.dashboard_tree e2e.dashboard_refusals e2e.dashboard_usability
                      PROPERTIES PROCESSORS 2)
 

@@ -199,6 +199,7 @@ export interface components {
         Checkup: {
             checked: string[];
             findings: components["schemas"]["Finding"][];
+            last_backup_age?: number;
         };
         Client: {
             node: string;
@@ -305,6 +306,13 @@ export interface components {
             };
             notes: string[];
             remarks: string[];
+            changes: components["schemas"]["DataImportChange"][];
+        };
+        DataImportChange: {
+            action: string;
+            section: string;
+            count: number;
+            names: string[];
         };
         DelayedMessage: {
             id: string;
@@ -429,6 +437,8 @@ export interface components {
         FileName: {
             filename: string;
             env?: unknown;
+            dry_run?: boolean;
+            add_only?: boolean;
         };
         Finding: {
             id: string;

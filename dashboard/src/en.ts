@@ -468,12 +468,19 @@ export const en = {
     "This key can only be changed in the configuration file, the environment or the command line.",
 
   "backups.help":
-    "A backup is a file on this node with the cluster's users, ACL rules, bans, API keys, settings and retained messages. Exports of EMQ X 4.1 to 4.4 can also be imported.",
+    "The files below are exports on this node. They have the cluster's users, ACL rules, bans, API keys, settings and retained messages, but no sessions or queued messages. Exports of EMQ X 4.1 to 4.4 can also be imported.",
   "backups.write": "Create backup",
   "backups.upload": "Upload",
   "backups.import": "Import",
   "backups.importHelp":
-    "The contents of {name} will be added to the cluster, replacing entries with the same name.",
+    "Importing {name} makes these changes. An old file can bring back withdrawn passwords and rights.",
+  "backups.addOnly": "Only add missing entries",
+  "backups.noChanges": "Nothing would change.",
+  "backups.change.add": "Add in {section} ({count})",
+  "backups.change.replace": "Replace in {section} ({count})",
+  "backups.change.keep": "Keep in {section} ({count})",
+  "backups.age": "The last full backup was taken {age} ago.",
+  "backups.never": "Sessions and queues have never been backed up. Run meshmq_ctl data backup.",
   "backups.deleteHelp": "The file {name} will be deleted.",
   "backups.noJson": "{name} is not a JSON file.",
   "backups.report": "Imported from {name}",

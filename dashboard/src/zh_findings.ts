@@ -27,6 +27,10 @@ export const zhFindings: Record<string, string> = {
   "{count} subscriptions are suspended, because the ACL denies them": "{count} 个订阅因被 ACL 拒绝而暂停",
   "Correct the ACL, or remove them with `meshmq_ctl auth revoke`.":
     "请更正 ACL，或用 `meshmq_ctl auth revoke` 将其删除。",
+  "the cluster has never been backed up": "集群从未备份",
+  "Run `meshmq_ctl data backup <Directory>` every day.": "请每天运行 `meshmq_ctl data backup <Directory>`。",
+  "the last backup is {days} days old": "上次备份已是 {days} 天前",
+  "Check the job that runs `meshmq_ctl data backup`.": "请检查运行 `meshmq_ctl data backup` 的任务。",
   "Run `meshmq_ctl auth revoke`.": "请运行 `meshmq_ctl auth revoke`。",
   "every client may use topics that no ACL rule names ({keys})":
     "所有客户端都可以使用 ACL 规则未涉及的主题（{keys}）",

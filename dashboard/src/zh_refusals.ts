@@ -66,6 +66,8 @@ export const zhRefusals: Record<string, string> = {
   "the name must be 1 to 65535 bytes long": "名称长度须为 1 到 65535 字节",
   "{name} must be at most 65535 bytes long": "{name} 不能超过 65535 字节",
   channel_not_found: "客户端不在线",
+  "dry_run and add_only require POST /api/v4/data/import":
+    "dry_run 和 add_only 需要使用 POST /api/v4/data/import",
   "send this request to the node that has the file": "请将此请求发送到存有该文件的节点",
   bad_topic: "主题无效",
   not_found: "不存在",

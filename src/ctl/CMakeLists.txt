@@ -3,8 +3,8 @@ add_library(meshmq_ctl_request STATIC broker_url.cpp help.cpp request.cpp retain
 target_link_libraries(meshmq_ctl_request PUBLIC meshmq_admin meshmq_config meshmq_mesh meshmq_url)
 
 add_executable(meshmq_ctl ask.cpp ask_for_table.cpp broker_socket.cpp import_from_broker.cpp main.cpp retained_fetch.cpp
-                          save_bundle.cpp)
-target_link_libraries(meshmq_ctl PRIVATE meshmq_ctl_request meshmq_net)
+                          save_bundle.cpp backup_attempt.cpp backup_draft.cpp take_backup.cpp)
+target_link_libraries(meshmq_ctl PRIVATE meshmq_ctl_request meshmq_net meshmq_os)
 meshmq_portable(meshmq_ctl)
 
 add_executable(ctl_test broker_url_test.cpp help_test.cpp request_test.cpp retained_parts_test.cpp retained_reader_test.cpp

@@ -49,6 +49,9 @@ void hint_at_other_nodes(CtlRequest request);
 /// `support-bundle FILE`. Returns the exit status.
 int save_bundle(const CtlRequest& request);
 
+/// `data backup DIR`. Returns the exit status.
+int take_backup(const CtlRequest& request);
+
 /// `data import mqtt://...`: reads the messages here and gives them to the node. Returns the exit status.
 int import_from_broker(const CtlRequest& request);
 

@@ -117,6 +117,8 @@ void print(const Import& import, const Fetched& fetched, const std::string& from
 }  // namespace
 
 int import_from_broker(const CtlRequest& request) {
+  if (request.words.size() != 3)
+    return complain("options such as --dry-run and --add-only apply only to files", usage_error);
   auto url = parse_broker_url(request.words[2]);
   if (!url) return complain(url.error().message, usage_error);
   if (url->user && !url->password) url->password = ask_password(*url->user);

@@ -1,5 +1,6 @@
 // meshmq_ctl: operators' commands.
 
+#include <algorithm>
 #include <cstdio>
 
 #include "ctl/broker_url.hpp"
@@ -12,11 +13,14 @@ int main(int argc, char** argv) {
   meshmq::ctl::hide_passwords(argc, argv);
   const auto& request = std::get<meshmq::ctl::CtlRequest>(parsed);
   const std::vector<std::string>& words = request.words;
-  const bool from_broker =
-      words.size() == 3 && words[0] == "data" && words[1] == "import" && meshmq::ctl::is_broker_url(words[2]);
+  const bool from_broker = words.size() >= 3 && words[0] == "data" && words[1] == "import" &&
+                           std::ranges::any_of(words, meshmq::ctl::is_broker_url);
+  const bool is_backup =
+      words.size() == 3 && words[0] == "data" && words[1] == "backup" && !words[2].starts_with('-');
   const bool to_file = words.size() == 2 && words[0] == "support-bundle" && !words[1].starts_with('-');
   const int status = request.table ? meshmq::ctl::ask_for_table(request)
                      : to_file     ? meshmq::ctl::save_bundle(request)
+                     : is_backup   ? meshmq::ctl::take_backup(request)
                      : from_broker ? meshmq::ctl::import_from_broker(request)
                                    : meshmq::ctl::ask(request);
   if (status >= meshmq::ctl::usage_error) {

@@ -114,6 +114,11 @@ std::variant<CtlRequest, ExitStatus> find_node(const Arguments& arguments) {
 /// The node has another working directory. A bare name means a file in its backup directory.
 void make_import_path_absolute(std::vector<std::string>& words) {
   if (words.size() < 3 || words[1] != "import") return;
+  // Flags may precede the file, but the node expects it first.
+  if (words[0] == "data")
+    std::stable_partition(words.begin(), words.end(), [](const std::string& word) {
+      return word != "--dry-run" && word != "--add-only";
+    });
   std::error_code error;
   // The node writes no archives, so one in the working directory cannot be mistaken for its own.
   if ((words[2].find('/') != std::string::npos || words[2].ends_with(".tar.gz")) &&

@@ -15,9 +15,9 @@ namespace {
 constexpr std::string_view ctl_options[] = {"--config", "--node",  "--cookie", "--data-dir",
                                             "--json",   "--table", "--help"};
 constexpr std::string_view server_options[] = {
-    "--config",    "--data-dir",       "--set",     "--ports-file", "--pid-file", "--to",
-    "--from-emqx", "--from-mosquitto", "--verbose", "--copy",       "--out",      "--hosts",
-    "--add",       "--renew",          "--names",   "--in-place",   "--help"};
+    "--config",         "--data-dir", "--set",   "--ports-file", "--pid-file", "--to",     "--from-emqx",
+    "--from-mosquitto", "--verbose",  "--copy",  "--check",      "--from",     "--rename", "--out",
+    "--hosts",          "--add",      "--renew", "--names",      "--in-place", "--help"};
 /// Those with a value of their own behind them.
 constexpr std::string_view valued =
     "--config|--node|--cookie|--data-dir|--set|--to|--ports-file|--pid-file|--from-emqx|--from-mosquitto"

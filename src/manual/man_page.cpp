@@ -67,7 +67,10 @@ std::string meshmq_page() {
   text +=
       item("--names NAME,...", "With init: other names that clients connect to, such as a load balancer's.");
   text += item("--in-place", "With init: run each node from its folder, without installing the files.");
-  text += item("--copy", "With adopt: mark the data as a copy, which runs no sink or bridge.");
+  text += item("--check", "With restore DIR: only verify the backup, and show what it holds.");
+  text += item("--rename OLD=NEW,...", "With restore DIR: the new name of every node of the backup.");
+  text += item("--from NODE", "With restore DIR --copy: the node to copy.");
+  text += item("--copy", "With restore or adopt: mark the data as a copy, which runs no sink or bridge.");
   text += item("--verbose", "With version: also print the commit.");
   text += ".SH EXIT STATUS\n";
   text += item("0", "Success.") + item("1", "Failure; the reason is printed.") +

@@ -176,6 +176,12 @@ void Control::set_copy_of(std::string original) {
 bool Control::is_copy() const {
   return !parts_->opening.copy_notice().empty();
 }
+backup::WriteHold& Control::write_hold() {
+  return parts_->write_hold;
+}
+backup::LastBackup& Control::last_backup() {
+  return parts_->last_backup;
+}
 void Control::refuse_older_nodes(std::function<std::string()> reason) {
   parts_->cluster.check_joining_nodes([this, why = std::move(reason)](std::uint64_t features) {
     std::string objection = (features & cluster::wire::feature_free_space) == 0 ? why() : std::string();

@@ -24,6 +24,10 @@
 namespace meshmq::node {
 
 struct ControlParts;
+namespace backup {
+class LastBackup;
+class WriteHold;
+}  // namespace backup
 
 /// Dispatches events to the parts of the control thread (ControlPart), which do the work. Pure. Thread rule:
 /// one owner (the control thread).
@@ -122,6 +126,8 @@ class Control {
   SharedSettings& shared_settings() { return managed_.settings; }
   Submissions& submissions() { return managed_.submissions; }
   Watches& watches() { return managed_.watches; }
+  backup::WriteHold& write_hold();
+  backup::LastBackup& last_backup();
 
   // --- inspection
   ClusterStatus status() const;

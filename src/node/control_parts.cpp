@@ -56,7 +56,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       restoring(config, ports, cluster, durable, sessions.shutdown_snapshots(), journal, copies, quarantine,
                 log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),
-      pause({config, ports, cluster, discovery, copies, submissions, wills, alarms, log}, now),
+      pause({config, ports, cluster, discovery, opening, copies, submissions, wills, alarms, log}, now),
       clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
       upkeep(cluster, durable, messages.delayed(), jobs, alarms, log, now),
       integration(lane_context()),
@@ -108,6 +108,14 @@ IntegrationContext ControlParts::lane_context() {
           [this] { return !opening.copy_notice().empty(); }};
 }
 
+std::string ControlParts::backup_obstacle() const {
+  if (clean_stop.begun() || leave.is_active()) return "it is stopping or leaving the cluster";
+  if (pause.paused()) return pause.reason();
+  if (!opening.ready()) return opening.not_ready_reason();
+  if (alarms.is_active("session_store_damaged")) return "its session store is damaged";
+  return disk.trouble().empty() ? journal.disk().trouble() : disk.trouble();
+}
+
 std::string_view ControlParts::check() const {
   const std::string_view violated = copies.check();
   return violated.empty() ? sessions.moves().check() : violated;
@@ -133,6 +141,8 @@ ControlStats ControlParts::stats() const {
           .store_waiting = store.unwritten() + journal.writer().unwritten(),
           .store_failing = !disk.complaint().empty() || !journal.disk().complaint().empty(),
           .store_refusing = !disk.trouble().empty() || !journal.disk().trouble().empty(),
+          .last_backup_at = last_backup.taken_at(),
+          .backup_hold_timeouts = write_hold.timeouts(),
           .replicated_bytes_sent = cluster.replicator().bytes_sent(),
           .replicated_bytes_received = cluster.bytes_received()};
 }

@@ -13,6 +13,8 @@
 #include "node/access/access_reviews.hpp"
 #include "node/access/admissions.hpp"
 #include "node/access/join_conflicts.hpp"
+#include "node/backup/last_backup.hpp"
+#include "node/backup/write_hold.hpp"
 #include "node/calls/peer_calls.hpp"
 #include "node/calls/worker_queries.hpp"
 #include "node/cluster_leave.hpp"
@@ -74,7 +76,8 @@ struct ControlParts {
                     store_limit, integration, opening, access, dynsec, admissions, reviews, settings, watches,
                     sessions, subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep, succession, leave, disk_fence, pause, queues, join_conflicts, invariants);
+                    upkeep, succession, leave, disk_fence, pause, queues, join_conflicts, write_hold,
+                    invariants);
   }
 
   ManagedParts managed() {
@@ -87,6 +90,8 @@ struct ControlParts {
   std::string_view check() const;
   /// For the parts that own lanes.
   IntegrationContext lane_context();
+  /// Why this node cannot take part in a backup; empty if it can.
+  std::string backup_obstacle() const;
 
   Config config;
   ControlPorts& ports;
@@ -131,6 +136,9 @@ struct ControlParts {
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
   SessionReplication copies;
   DiskFence disk_fence{config, ports, cluster, journal, copies, log};
+  backup::WriteHold write_hold{
+      {cluster, copies, store, journal.writer(), [this] { return backup_obstacle(); }}};
+  backup::LastBackup last_backup{tables, writer};
   SurplusLimit surplus_limit;
   StoreLimit store_limit{config, ports, cluster, journal, surplus_limit};
   FirstMeetings meetings{config, ports, cluster};

@@ -28,6 +28,8 @@ struct ControlStats {
   std::size_t store_waiting = 0;  ///< changed rows that are not on disk yet
   bool store_failing = false;     ///< the alarm store_failing or session_store_full is active
   bool store_refusing = false;    ///< the disk rejects writes
+  WallMillis last_backup_at = 0;  ///< 0: never
+  std::uint64_t backup_hold_timeouts = 0;
   std::uint64_t replicated_bytes_sent = 0;
   std::uint64_t replicated_bytes_received = 0;
 };

@@ -49,11 +49,16 @@ bool MinorityPause::lacks_discovered_majority() const {
   return 2 * node_.cluster.membership().records().size() <= others.size() + 1;
 }
 
+/// A restored copy stays out of its cluster in the same way, but exists to serve test clients.
+bool MinorityPause::was_removed() const {
+  return node_.cluster.membership().was_removed() && node_.opening.copy_notice().empty();
+}
+
 bool MinorityPause::may_resume() const {
   const cluster::Cluster& cluster = node_.cluster;
   if (founding_ && !node_.discovery.has_searched()) return false;
   return quorum_.settled() && node_.replication.ready() && cluster.is_in_sync() &&
-         !lacks_discovered_majority() && !cluster.membership().was_removed();
+         !lacks_discovered_majority() && !was_removed();
 }
 
 bool MinorityPause::answer_waiting(Now now) {
@@ -69,8 +74,8 @@ bool MinorityPause::answer_waiting(Now now) {
 
 bool MinorityPause::is_stalled() const {
   if (!paused_) return false;
-  return !quorum_.reaches_majority() || lacks_discovered_majority() ||
-         node_.cluster.membership().was_removed() || (overdue_ && (founding_ || !quorum_.settled()));
+  return !quorum_.reaches_majority() || lacks_discovered_majority() || was_removed() ||
+         (overdue_ && (founding_ || !quorum_.settled()));
 }
 
 std::string MinorityPause::reason() const {
@@ -78,7 +83,7 @@ std::string MinorityPause::reason() const {
   std::string why = "it is catching up with the majority";
   if (!quorum_.active()) {
     why = quorum_.explain();
-  } else if (node_.cluster.membership().was_removed()) {
+  } else if (was_removed()) {
     why = "an operator removed it from its cluster";
   } else if (founding_) {
     why = "it has not joined a majority of the nodes of cluster.discovery";

@@ -8,6 +8,7 @@
 #include "cluster/members/quorum.hpp"
 #include "node/contract/submissions.hpp"
 #include "node/discovery_driver.hpp"
+#include "node/opening.hpp"
 #include "node/replication/session_replication.hpp"
 #include "node/wills/wills.hpp"
 
@@ -22,6 +23,7 @@ class MinorityPause final : public ControlPart {
     ControlPorts& ports;
     cluster::Cluster& cluster;
     const DiscoveryDriver& discovery;
+    const Opening& opening;
     SessionReplication& replication;
     Submissions& submissions;
     Wills& wills;
@@ -48,6 +50,7 @@ class MinorityPause final : public ControlPart {
   void set_paused(bool paused, Now now);
   void tell_lease(TimePoint end);
   bool may_resume() const;
+  bool was_removed() const;
   bool lacks_discovered_majority() const;
 
   const Node node_;

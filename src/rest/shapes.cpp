@@ -10,6 +10,7 @@
 #include "rest/openapi/diagnosis_shapes.hpp"
 #include "rest/openapi/dynsec_shapes.hpp"
 #include "rest/openapi/history_shapes.hpp"
+#include "rest/openapi/import_shapes.hpp"
 #include "rest/openapi/live_shapes.hpp"
 #include "rest/openapi/refusal_shapes.hpp"
 #include "rest/openapi/rule_shapes.hpp"
@@ -441,15 +442,6 @@ constexpr Field exported_file[] = {
 };
 constexpr Field exported_data[] = {{"filename", "string", ""},
                                    holding(Holds::file, {"file", "object", "Contents of the file"})};
-constexpr Field file_name[] = {
-    {"filename", "string", "Name of an export file on this node"},
-    {"env", "any", "Overrides fields of the file, such as `auth.mnesia.as` for EMQ X before 4.3", true},
-};
-constexpr Field data_import[] = {
-    {"imported", "counters", "Imported rows, by section"},
-    {"notes", "[string]", "Skipped entries, with the reason"},
-    {"remarks", "[string]", "Informational messages"},
-};
 
 constexpr Shape table[] = {
     {"AccessBackend", "An authentication or ACL backend", access_backend},
@@ -490,7 +482,8 @@ constexpr Shape table[] = {
     {"ConfigLiveChanges", "Configuration changes for all nodes", config_live_changes},
     {"ConfigTest", "Settings to try", config_test},
     {"ConnectionHistory", "The recent connections of a client", diagnosis_shapes::history},
-    {"DataImport", "The result of an import", data_import},
+    {"DataImport", "The result of an import", import_shapes::data_import},
+    {"DataImportChange", "Entries that an import adds, replaces or keeps", import_shapes::change},
     {"DelayedMessage", "A delayed message", delayed_message},
     {"DeliveryExplanation", "Whether a client would receive a message, and why", delivery_explanation},
     {"Discarded", "The result of discarding a backlog", rule_shapes::discarded},
@@ -509,7 +502,7 @@ constexpr Shape table[] = {
     {"Explanation", "How a topic is routed", explanation},
     {"ExportedData", "The name and contents of an export file", exported_data},
     {"ExportedFile", "An export file", exported_file},
-    {"FileName", "Identifies an export file", file_name},
+    {"FileName", "Identifies an export file", import_shapes::file_name},
     {"Finding", "A problem and its remedy", diagnosis_shapes::finding},
     {"FoundNode", "A node that discovery found", found_node},
     {"GroupRoute", "The members of a shared group on one node", group_route},

@@ -4,26 +4,36 @@ import { Button, FileButton } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { get, path, post, remove, save } from "../api";
-import { bytes, count } from "../format";
-import { useServerText, useText } from "../i18n";
-import { Card, ConfirmButton, Note, Page, Pairs, useAct } from "../parts/basics";
+import { bytes, count, duration } from "../format";
+import { useText } from "../i18n";
+import { Card, ConfirmButton, FormButton, Note, Page, Pairs, useAct } from "../parts/basics";
 import { DataTable } from "../parts/table";
 import type { DataImport, ExportedFile } from "../types";
+import { useCheckup } from "./findings";
+import { ImportNotes, ImportPreview } from "./import_preview";
 
 function Report({ filename, report }: { filename: string; report: DataImport }) {
   const t = useText();
-  const serverText = useServerText();
   return (
     <Card title={t("backups.report", { name: filename })}>
       <div className="stack">
         <Pairs items={Object.entries(report.imported).map(([section, rows]) => [section, count(rows)])} />
-        {report.notes.map((note) => (
-          <Note key={note} tone="warn">
-            {serverText(note)}
-          </Note>
-        ))}
+        <ImportNotes report={report} />
       </div>
     </Card>
+  );
+}
+
+function LastBackup() {
+  const t = useText();
+  const { data } = useCheckup();
+  if (!data) return null;
+  if (data.last_backup_age === undefined) return <Note tone="warn">{t("backups.never")}</Note>;
+  const text = t("backups.age", { age: duration(data.last_backup_age) });
+  return data.findings.some(({ id }) => id === "backup_overdue") ? (
+    <Note tone="warn">{text}</Note>
+  ) : (
+    <span>{text}</span>
   );
 }
 
@@ -46,11 +56,6 @@ export function Backups() {
       const { data } = await get<{ file: unknown }>(path("data", "file", filename));
       save(new Blob([JSON.stringify(data.file)], { type: "application/json" }), filename);
     });
-  const take = (filename: string) =>
-    act(async () => {
-      const { data } = await post<DataImport>("data/import", { filename });
-      setTaken({ filename, report: data });
-    });
   return (
     <Page
       title={t("nav.backups")}
@@ -69,6 +74,7 @@ export function Backups() {
         </div>
       }
     >
+      <LastBackup />
       <span className="hint">{t("backups.help")}</span>
       {taken && <Report {...taken} />}
       <DataTable
@@ -97,11 +103,17 @@ export function Backups() {
                 <Button size="xs" variant="default" onClick={() => void download(row.filename)}>
                   {t("common.download")}
                 </Button>
-                <ConfirmButton
-                  label={t("backups.import")}
-                  help={t("backups.importHelp", { name: row.filename })}
-                  onConfirm={() => take(row.filename)}
-                />
+                <FormButton label={t("backups.import")} variant="default" size="xs" dialogSize="lg">
+                  {(close) => (
+                    <ImportPreview
+                      filename={row.filename}
+                      onDone={(report) => {
+                        setTaken({ filename: row.filename, report });
+                        close();
+                      }}
+                    />
+                  )}
+                </FormButton>
                 <ConfirmButton
                   label={t("common.delete")}
                   help={t("backups.deleteHelp", { name: row.filename })}

@@ -37,18 +37,22 @@ function BundleButton() {
   );
 }
 
-/** Shows the serious findings, and the others on request. */
-export function Findings() {
-  const t = useText();
-  const [expanded, setExpanded] = useState(false);
-  const { data, error } = useQuery({
+export function useCheckup() {
+  return useQuery({
     queryKey: ["findings"],
-    queryFn: () => callOwn<{ findings: Finding[] }>("GET", "findings"),
+    queryFn: () => callOwn<{ findings: Finding[]; last_backup_age?: number }>("GET", "findings"),
     gcTime: 0,
     staleTime: 0,
     refetchInterval: FRESH_MS,
     refetchOnWindowFocus: true,
   });
+}
+
+/** Shows the serious findings, and the others on request. */
+export function Findings() {
+  const t = useText();
+  const [expanded, setExpanded] = useState(false);
+  const { data, error } = useCheckup();
   const all = data?.findings ?? [];
   const serious = all.filter(({ severity }) => severity === "serious");
   return (

@@ -6,17 +6,23 @@
 #include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
 #include "admin/data/retained_import.hpp"
+#include "base/quantity.hpp"
+#include "node/backup/last_backup.hpp"
 
 namespace meshmq::admin {
 
 namespace {
 
 constexpr UsageLine data_usage[] = {
+    {"data backup <Directory>",
+     "Back up all nodes, with their sessions and queues, to a new directory on this machine"},
     {"data import <File> [--env '<json>']",
      "Import a MeshMQ, EMQ X 4 or EMQX 5 export. Skipped rows are listed and set the exit status to 1. With "
      "--env "
      "'{\"auth.mnesia.as\":\"clientid\"}', logins from EMQ X before 4.3 are imported as client IDs instead "
      "of usernames. With --env '{\"settings\":false}', the settings in an EMQX 5 export are not applied"},
+    {"data import <File> --dry-run", "List what the import would add and replace, and change nothing"},
+    {"data import <File> --add-only", "Import only the entries that do not exist"},
     {"data import mqtt[s]://[<User>[:<Password>]@]<Host>[:<Port>][/<Filter>]",
      "Import the retained messages of a running broker, all or those that match the filter. Topics that "
      "begin with $ require a filter that does too. Prompts for a missing password"},
@@ -33,6 +39,14 @@ void export_to_file(Context& context, const Call& call) {
   });
 }
 
+std::string import_preview(const ImportReport& report) {
+  std::string text = report.changes.text();
+  if (text.empty()) text = "The import would change nothing.\n";
+  for (const std::string& note : report.notes) text += note + "\n";
+  for (const std::string& remark : report.remarks) text += remark + "\n";
+  return text + "This was a dry run: nothing was imported.\n";
+}
+
 void report(const Call& call, const ImportReport& report) {
   const bool whole = report.notes.empty();
   std::string text = whole ? "The data has been imported successfully.\n"
@@ -41,7 +55,10 @@ void report(const Call& call, const ImportReport& report) {
   for (const std::string& note : report.notes) text += note + "\n";
   for (const auto& [section, count] : report.imported) text += fmt::format("{}: {}\n", section, count);
   for (const std::string& remark : report.remarks) text += remark + "\n";
-  call.done({whole ? Outcome::done : Outcome::refused, call.json ? report_json(report).text() + "\n" : text});
+  const Outcome outcome = whole ? Outcome::done : Outcome::refused;
+  if (call.json) return call.done({outcome, report_json(report).text() + "\n"});
+  if (report.changes.mode().dry_run) return call.done({outcome, import_preview(report)});
+  call.done({.outcome = outcome, .text = text, .notice = report.changes.text()});
 }
 
 /// Version 0.1 ignored the directory, so scripts pass one that exists only on another machine.
@@ -56,7 +73,7 @@ Result<FileSource> open_import(const BackupFiles& files, const std::string& path
   return stored;
 }
 
-void import_from_file(Context& context, const Call& call) {
+void import_from_file(Context& context, const Call& call, ImportMode mode) {
   // The name may hold a password: it is not repeated.
   if (call.words[1].find("://") != std::string::npos)
     return call.refuse("The data import failed: importing from a running broker requires a newer meshmq_ctl");
@@ -70,7 +87,23 @@ void import_from_file(Context& context, const Call& call) {
     if (!remark.empty()) imported->remarks.push_back(remark);
     report(call, *imported);
   };
-  import_data(context, *document, done, call.words.size() == 4 ? call.words[3] : "{}");
+  import_data(context, *document, done, call.words.size() == 4 ? call.words[3] : "{}", mode);
+}
+
+bool run_data_import(Context& context, Call call) {
+  const ImportMode mode{.dry_run = std::erase(call.words, "--dry-run") != 0,
+                        .add_only = std::erase(call.words, "--add-only") != 0};
+  if (!call.is("import", 1) && !(call.is("import", 3) && call.words[2] == "--env")) return false;
+  import_from_file(context, call, mode);
+  return true;
+}
+
+/// meshmq_ctl sends this once a backup is complete.
+void record_backup(Context& context, const Call& call) {
+  const WallMillis taken_at = parse_integer(call.words[1]).value_or(0);
+  if (taken_at <= 0) return call.refuse("Error: expected milliseconds since 1970");
+  context.control.last_backup().record(std::min(taken_at, call.now.wall), call.now);
+  call.report(Result<void>());
 }
 
 /// What meshmq_ctl has fetched from another broker; answered with the number kept and a line for each other
@@ -96,14 +129,17 @@ void list_files(const Context& context, const Call& call) {
 bool run_data(Context& context, const Call& call) {
   if (call.is("export", 0)) {
     export_to_file(context, call);
-  } else if (call.is("import", 1) || (call.is("import", 3) && call.words[2] == "--env")) {
-    import_from_file(context, call);
+  } else if (call.is("backup", 1) && !call.words[1].starts_with('-')) {
+    call.refuse(
+        "The backup failed: run it directly with the meshmq_ctl of this version, which writes the files");
+  } else if (call.is("record-backup", 1)) {
+    record_backup(context, call);
   } else if (call.is("retain", 2)) {
     retain_batch(context, call);
   } else if (call.is("list", 0)) {
     list_files(context, call);
   } else {
-    return false;
+    return run_data_import(context, call);
   }
   return true;
 }

@@ -11,6 +11,7 @@
 #include "admin/monitor/node_findings.hpp"
 #include "base/text.hpp"
 #include "json/json.hpp"
+#include "node/backup/last_backup.hpp"
 
 namespace meshmq::admin {
 
@@ -100,6 +101,7 @@ std::string Checkup::text() const {
                    finding.id, fmt::format("{}", fmt::join(nodes, ", ")), finding.message, finding.remedy);
   }
   const std::ptrdiff_t problems = std::ssize(rows) - count(Severity::advice);
+  if (backup_age) lines += fmt::format("The last backup was taken {} ago.\n", format_uptime(*backup_age));
   lines += fmt::format("Checked {} node{}: ", checked.size(), checked.size() == 1 ? "" : "s");
   if (problems == 0) return lines + "no problems found.\n";
   return lines + fmt::format("{} problem{}, {} serious.\n", problems, problems == 1 ? "" : "s",
@@ -114,7 +116,10 @@ Json Checkup::json() const {
                          {"message", row.finding.message},
                          {"remedy", row.finding.remedy}});
   };
-  return Json::object({{"checked", Json::strings(checked)}, {"findings", Json::array(rows, to_json)}});
+  std::vector<std::pair<std::string, Json>> members{{"checked", Json::strings(checked)},
+                                                    {"findings", Json::array(rows, to_json)}};
+  if (backup_age) members.emplace_back("last_backup_age", backup_age->count() / 1000);
+  return Json::object(members);
 }
 
 std::vector<std::string> members_that_are_down(const Context& context) {
@@ -125,8 +130,9 @@ std::vector<std::string> members_that_are_down(const Context& context) {
 }
 
 void check_cluster(Context& context, Now now, const std::function<void(Checkup)>& done) {
-  const auto merge = [done, down = members_that_are_down(context)](const AnswersByNode& answers) {
-    Checkup checkup;
+  const auto merge = [done, down = members_that_are_down(context),
+                      age = context.control.last_backup().age(now)](const AnswersByNode& answers) {
+    Checkup checkup{{}, {}, age};
     for (const std::string& node : down) {
       checkup.add(node, {"node_down", Severity::serious, "the node is stopped or unreachable",
                          "Start it. If it will not return, run `meshmq_ctl cluster force-leave <Node>`."});

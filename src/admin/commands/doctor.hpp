@@ -2,6 +2,7 @@
 // The findings of all nodes.
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct Checkup {
   };
   std::vector<Row> rows;             ///< the most severe first
   std::vector<std::string> checked;  ///< the nodes that have answered
+  std::optional<Duration> backup_age{};
 
   /// Nodes with the same finding share a row.
   void add(const std::string& node, const Finding& finding);

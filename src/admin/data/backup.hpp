@@ -15,6 +15,7 @@
 #include "admin/context/context.hpp"
 #include "admin/data/emqx5_settings.hpp"
 #include "admin/data/file_source.hpp"
+#include "admin/data/import_changes.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 
@@ -68,13 +69,15 @@ struct ImportReport {
   std::map<std::string, std::size_t> imported{};  ///< rows by section
   std::vector<std::string> notes{};               ///< what was left out, and why; for people
   std::vector<std::string> remarks{};             ///< what else is good to know
+  ImportChanges changes{};
 };
 using Imported = std::function<void(const Result<ImportReport>&)>;
 /// Rows of the document replace those of the same name; others stay. Fails, with nothing changed, if it is no
 /// such document. `overrides`, a JSON object, has members that count instead of those of the document:
 /// `auth.mnesia.as` says whether logins of EMQ X before 4.3 are user names or client ids. `done` is called
 /// once, perhaps before this returns.
-void import_data(Context& context, FileSource file, Imported done, std::string overrides = "{}");
+void import_data(Context& context, FileSource file, Imported done, std::string overrides = "{}",
+                 ImportMode mode = {});
 Json report_json(const ImportReport& report);
 
 /// A hash of EMQ X 4's in our words: `salted` is its 4 bytes of salt, if it has some, and what follows.

@@ -10,14 +10,12 @@
 #include "admin/context/accounts.hpp"
 #include "admin/context/acl_json.hpp"
 #include "admin/context/formats.hpp"
+#include "admin/data/entry_import.hpp"
 #include "admin/data/import_row.hpp"
 #include "admin/data/queue_data.hpp"
-#include "admin/data/retained_import.hpp"
 #include "admin/data/rule_data.hpp"
 #include "admin/dynsec/file.hpp"
 #include "admin/operations/acl.hpp"
-#include "admin/operations/api_keys.hpp"
-#include "admin/operations/bans.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/dynsec/dynamic_security.hpp"
 #include "sasl/base64.hpp"
@@ -41,8 +39,11 @@ constexpr std::string_view everybodys_login = "$all";
 
 class Import final : public RowImport {
  public:
-  Import(Context& context, const JsonOutline& outline)
-      : context_(context), outline_(outline), ours_(is_own_export(outline)) {
+  Import(Context& context, const JsonOutline& outline, ImportMode mode)
+      : context_(context),
+        outline_(outline),
+        report_{.changes = ImportChanges(mode)},
+        ours_(is_own_export(outline)) {
     const ImportRow head(outline.members);
     logins_ = head.text(login_kind) == "clientid" ? SubjectKind::client_id : SubjectKind::username;
     damaged_ = head.text("version") == "4.2";
@@ -50,6 +51,7 @@ class Import final : public RowImport {
 
   void write(const std::string& section, const ParsedRow& row, Now now) override {
     now_ = now;
+    section_ = section;
     if (section == "queues") return import_queues(context_, boost::json::array(1, row.value), now, report_);
     if (const auto it = definitions_.find(section); it != definitions_.end())
       return it->value().get_array().push_back(row.value);
@@ -68,7 +70,7 @@ class Import final : public RowImport {
     }
   }
 
-  ImportReport finish(Now now) override {
+  void finish(Now now, const Imported& done) override {
     now_ = now;
     take_superusers();
     import_definitions(context_, definitions_, now_, report_);
@@ -79,7 +81,7 @@ class Import final : public RowImport {
           fmt::format("Logins were imported as usernames, which is EMQ X's default. If {0} was clientid, "
                       "use: data import <File> --env '{{\"{0}\":\"clientid\"}}'",
                       login_kind));
-    return std::move(report_);
+    report_seeded_clients(context_, std::move(dynsec_clients_), std::move(report_), done);
   }
 
  private:
@@ -90,6 +92,8 @@ class Import final : public RowImport {
     std::size_t skipped = 0;
     std::size_t passed_over = 0;
   };
+
+  EntryImport entry() { return {context_, report_.changes, section_, now_}; }
 
   /// Returns why the row is left out, or nothing.
   std::string take(const std::string& section, const ImportRow& row) {
@@ -150,10 +154,9 @@ class Import final : public RowImport {
     const auto until = row.expiry("until");
     if (!until) return "until must be seconds since 1970";
     if (*until != 0 && *until * 1000 <= now_.wall) return pass_over("the ban has expired");
-    const auto stored = put_ban(
-        context_, *subject,
-        {.by = row.text("by"), .reason = row.text("reason"), .at_s = row.integer("at"), .until_s = *until},
-        now_);
+    const auto stored = entry().ban(
+        *subject,
+        {.by = row.text("by"), .reason = row.text("reason"), .at_s = row.integer("at"), .until_s = *until});
     return stored ? std::string() : stored.error().message;
   }
 
@@ -187,7 +190,7 @@ class Import final : public RowImport {
                                  .expires_s = *expires,
                                  .role = role,
                                  .hashed = hashed};
-    const auto stored = store_application(context_, id, read, now_);
+    const auto stored = entry().application(id, read);
     return stored ? std::string() : stored.error().message;
   }
 
@@ -202,8 +205,7 @@ class Import final : public RowImport {
     if (role == node::Role::viewer) {
       if (const auto allowed = may_lose_rights(context_, name); !allowed) return allowed.error().message;
     }
-    context_.control.access().accounts().put_administrator(
-        name, {.hash = hash, .tags = tags->str(), .role = role}, now_);
+    entry().administrator(name, {.hash = hash, .tags = tags->str(), .role = role});
     return {};
   }
 
@@ -216,13 +218,13 @@ class Import final : public RowImport {
       return damaged_
                  ? "invalid password hash: EMQ X 4.2.0 to 4.2.10 corrupt it on export; export with 4.2.11"
                  : "invalid password hash";
-    if (row.boolean("is_superuser")) superusers_.push_back({kind, name});
+    const bool is_kept =
+        report_.changes.mode().add_only && context_.control.access().tables().user({kind, name});
+    if (row.boolean("is_superuser") && !is_kept) superusers_.push_back({kind, name});
     const std::int64_t created = row.integer("created_at");
-    context_.control.access().tables().put_user({kind, name},
-                                                {.created_at = created == 0 ? now_.wall : created,
-                                                 .hash = hash,
-                                                 .superuser = ours_ && row.boolean("superuser")},
-                                                now_);
+    entry().user({kind, name}, {.created_at = created == 0 ? now_.wall : created,
+                                .hash = hash,
+                                .superuser = ours_ && row.boolean("superuser")});
     return {};
   }
 
@@ -236,11 +238,9 @@ class Import final : public RowImport {
     const bool good = is_name(name) && digest && salt && stored && server && !stored->empty() &&
                       iterations >= sasl::scram_iterations_min && iterations <= sasl::scram_iterations_max;
     if (!good) return "malformed row";
-    context_.control.access().tables().put_scram_user(
-        *digest, name,
-        {.created_at = row.integer("created_at"),
-         .verifier = {*salt, static_cast<std::uint32_t>(iterations), *stored, *server}},
-        now_);
+    entry().scram_user(*digest, name,
+                       {.created_at = row.integer("created_at"),
+                        .verifier = {*salt, static_cast<std::uint32_t>(iterations), *stored, *server}});
     return {};
   }
 
@@ -257,9 +257,9 @@ class Import final : public RowImport {
       return "topic must be a valid topic filter";
     if (access != "allow" && access != "deny") return "access must be allow or deny";
     if (!action) return "action must be pub, sub or pubsub";
-    context_.control.access().tables().put_acl_rule(
+    entry().acl_rule(
         {kind, kind == SubjectKind::everybody ? std::string() : name}, row.text("topic"),
-        {.created_at = row.integer("created_at"), .action = *action, .allow = access == "allow"}, now_);
+        {.created_at = row.integer("created_at"), .action = *action, .allow = access == "allow"});
     return {};
   }
 
@@ -268,7 +268,7 @@ class Import final : public RowImport {
     if ((kind == SubjectKind::everybody && row.text("type") != "all") || !row.has("rules"))
       return "malformed row";
     const auto stored = parse_acl_rules(*row.find("rules")).and_then([&](const broker::AclRules& rules) {
-      return put_acl_list(context_, {kind, row.text("type_value")}, rules, now_);
+      return entry().acl_list({kind, row.text("type_value")}, rules);
     });
     return stored ? std::string() : stored.error().message;
   }
@@ -284,22 +284,20 @@ class Import final : public RowImport {
     if (!action) return "action must be pub, sub or pubsub";
     const Subject subject =
         login == everybodys_login ? Subject{SubjectKind::everybody, ""} : Subject{by_login(), login};
-    context_.control.access().tables().put_acl_rule(
-        subject, row.text("topic"),
-        {.created_at = next_rule_time(), .action = *action, .allow = row.boolean("allow")}, now_);
+    entry().acl_rule(subject, row.text("topic"),
+                     {.created_at = next_rule_time(), .action = *action, .allow = row.boolean("allow")});
     return {};
   }
 
   /// Up to 4.2 no rule holds for them.
   void take_superusers() {
+    section_ = "acl_mnesia";
     for (const Subject& subject : superusers_) {
       const std::int64_t newest = next_rule_time();
-      node::AccessTables& tables = context_.control.access().tables();
-      tables.put_acl_rule(subject, "#",
-                          {.created_at = newest, .action = broker::AclAction::pubsub, .allow = true}, now_);
-      tables.put_acl_rule(subject, "$SYS/#",
-                          {.created_at = newest, .action = broker::AclAction::subscribe, .allow = true},
-                          now_);
+      entry().acl_rule(subject, "#",
+                       {.created_at = newest, .action = broker::AclAction::pubsub, .allow = true});
+      entry().acl_rule(subject, "$SYS/#",
+                       {.created_at = newest, .action = broker::AclAction::subscribe, .allow = true});
     }
     if (!superusers_.empty())
       report_.remarks.push_back(fmt::format(
@@ -307,17 +305,22 @@ class Import final : public RowImport {
   }
 
   std::string dynsec_entry(const boost::json::value& row) {
-    const auto stored = dynsec::import_row(context_.control.dynsec().table(), row, now_);
-    return stored ? std::string() : stored.error().message;
+    const auto one = dynsec::parse_export_row(row);
+    if (!one) return one.error().message;
+    if (one->kind == node::dynsec::Kind::client) dynsec_clients_.insert(one->name);
+    entry().dynsec_entity(*one);
+    return {};
   }
 
   std::string retained(const mqtt::MessagePtr& message) {
-    return message ? keep_retained(context_, message, now_) : "malformed row";
+    return message ? entry().retained(message) : "malformed row";
   }
 
   Context& context_;
   const JsonOutline& outline_;
   Now now_{};
+  std::string section_;
+  std::set<std::string, std::less<>> dynsec_clients_;
   std::map<std::string, Tally> tallies_;
   /// Written together at the end, because they refer to each other.
   boost::json::object definitions_{{"resources", boost::json::array()},
@@ -335,8 +338,8 @@ class Import final : public RowImport {
 
 }  // namespace
 
-std::unique_ptr<RowImport> RowImport::make(Context& context, const JsonOutline& outline) {
-  return std::make_unique<Import>(context, outline);
+std::unique_ptr<RowImport> RowImport::make(Context& context, const JsonOutline& outline, ImportMode mode) {
+  return std::make_unique<Import>(context, outline, mode);
 }
 
 ParsedRow ParsedRow::of(const std::string& section, boost::json::value value, std::size_t bytes) {
@@ -365,7 +368,8 @@ Json report_json(const ImportReport& report) {
   for (const auto& [section, count] : report.imported) counts.emplace_back(section, count);
   return Json::object({{"imported", Json::object(counts)},
                        {"notes", Json::strings(report.notes)},
-                       {"remarks", Json::strings(report.remarks)}});
+                       {"remarks", Json::strings(report.remarks)},
+                       {"changes", report.changes.json()}});
 }
 
 }  // namespace meshmq::admin

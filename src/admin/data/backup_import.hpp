@@ -25,10 +25,11 @@ struct ParsedRow {
 class RowImport {
  public:
   /// `outline` must outlive it.
-  static std::unique_ptr<RowImport> make(Context& context, const JsonOutline& outline);
+  static std::unique_ptr<RowImport> make(Context& context, const JsonOutline& outline, ImportMode mode);
   virtual ~RowImport() = default;
   virtual void write(const std::string& section, const ParsedRow& row, Now now) = 0;
-  virtual ImportReport finish(Now now) = 0;
+  /// `done` is called once, perhaps before this returns.
+  virtual void finish(Now now, const Imported& done) = 0;
 };
 
 bool is_own_export(const JsonOutline& outline);

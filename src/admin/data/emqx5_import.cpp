@@ -12,11 +12,9 @@
 #include "admin/context/accounts.hpp"
 #include "admin/context/bulk.hpp"
 #include "admin/data/emqx5_export.hpp"
-#include "admin/data/retained_import.hpp"
+#include "admin/data/entry_import.hpp"
 #include "admin/data/rule_data.hpp"
 #include "admin/operations/acl.hpp"
-#include "admin/operations/api_keys.hpp"
-#include "admin/operations/bans.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/foreign_hash.hpp"
 #include "sasl/password_hash.hpp"
@@ -29,11 +27,7 @@ namespace {
 class Emqx5RowWriter {
  public:
   Emqx5RowWriter(Context& context, const Emqx5Settings& settings, Now now, ImportReport& report)
-      : context_(context),
-        access_(context.control.access()),
-        settings_(settings),
-        now_(now),
-        report_(report) {}
+      : context_(context), settings_(settings), now_(now), report_(report) {}
 
   /// Restrictions come before users, because other nodes apply rows as they arrive.
   node::Jobs::Step steps(Emqx5Export& data) {
@@ -79,6 +73,8 @@ class Emqx5RowWriter {
     return by_client_id ? node::SubjectKind::client_id : node::SubjectKind::username;
   }
 
+  EntryImport entry(const char* section) { return {context_, report_.changes, section, now_}; }
+
   void count(const std::string& section, std::string_view name, const Result<void>& written) {
     if (!written) return skipped_.add(section, name, written.error().message);
     ++report_.imported[section];
@@ -90,7 +86,7 @@ class Emqx5RowWriter {
       ++expired_;
       return;
     }
-    const auto put = [&](const node::Subject& subject) { return put_ban(context_, subject, row, now_); };
+    const auto put = [&](const node::Subject& subject) { return entry("blacklist").ban(subject, row); };
     count("blacklist", fmt::format("{} {}", ban.as, ban.who),
           node::Subject::of_ban(ban.as, ban.who).and_then(put));
   }
@@ -100,9 +96,9 @@ class Emqx5RowWriter {
       return fail(Errc::unsupported, "authorization.sources has no enabled built_in_database");
     const node::Subject subject{
         list.name.empty() ? node::SubjectKind::everybody : kind_for(list.by_client_id), list.name};
-    auto written = put_acl_list(context_, subject, list.rules, now_);
+    auto written = entry("acl_lists").acl_list(subject, list.rules);
     if (!written && !std::ranges::all_of(list.rules, &broker::AclRule::allow)) {
-      access_.tables().put_acl_list(subject, {deny_all_topics()}, now_);
+      entry("acl_lists").deny_all(subject);
       written.error().message += "; all topics are denied instead";
     }
     return written;
@@ -123,8 +119,9 @@ class Emqx5RowWriter {
                                                  user.chain, settings_.user_chain));
     }
     return sasl::import_hash(settings_.hash_scheme, user.hash, user.salt).map([&](const std::string& hash) {
-      access_.tables().put_user({kind_for(settings_.users_by_client_id), user.name},
-                                {.created_at = now_.wall, .hash = hash, .superuser = user.superuser}, now_);
+      entry("auth_mnesia")
+          .user({kind_for(settings_.users_by_client_id), user.name},
+                {.created_at = now_.wall, .hash = hash, .superuser = user.superuser});
     });
   }
 
@@ -134,11 +131,10 @@ class Emqx5RowWriter {
     const auto digest = user.hash.size() == 32 ? sasl::Digest::sha256 : sasl::Digest::sha512;
     if (user.hash.size() != sasl::digest_size(digest) || user.server_key.size() != user.hash.size())
       return fail(Errc::malformed, "malformed row");
-    access_.tables().put_scram_user(
-        digest, user.name,
-        {.created_at = now_.wall,
-         .verifier = {user.salt, settings_.scram_iterations, user.hash, user.server_key}},
-        now_);
+    entry("auth_scram")
+        .scram_user(digest, user.name,
+                    {.created_at = now_.wall,
+                     .verifier = {user.salt, settings_.scram_iterations, user.hash, user.server_key}});
     if (user.superuser)
       skipped_.add("auth_scram", "is_superuser of " + user.name, "ACL rules apply to all SCRAM users");
     return {};
@@ -161,7 +157,7 @@ class Emqx5RowWriter {
                                 .expires_s = key.expires_s,
                                 .role = key.role,
                                 .hashed = true};
-    count("apps", key.name, store_application(context_, key.id, row, now_));
+    count("apps", key.name, entry("apps").application(key.id, row));
   }
 
   void write_administrator(const Emqx5Export::Account& account) {
@@ -169,8 +165,8 @@ class Emqx5RowWriter {
     const auto allowed =
         account.role == node::Role::viewer ? may_lose_rights(context_, account.id) : Result<void>();
     if (allowed) {
-      access_.accounts().put_administrator(
-          account.id, {.hash = account.hash, .tags = account.description, .role = account.role}, now_);
+      entry("users").administrator(account.id,
+                                   {.hash = account.hash, .tags = account.description, .role = account.role});
     }
     count("users", account.id, allowed);
   }
@@ -178,7 +174,7 @@ class Emqx5RowWriter {
   void write_retained(const mqtt::MessagePtr& message) {
     if (message->expired(now_.wall)) {
       ++expired_;
-    } else if (const std::string why = keep_retained(context_, message, now_); !why.empty()) {
+    } else if (const std::string why = entry("retained").retained(message); !why.empty()) {
       skipped_.add("retained", message->topic(), why);
     } else {
       ++report_.imported["retained"];
@@ -186,7 +182,6 @@ class Emqx5RowWriter {
   }
 
   Context& context_;
-  node::AccessAdmin& access_;
   const Emqx5Settings& settings_;
   Now now_;
   ImportReport& report_;
@@ -200,8 +195,8 @@ class Emqx5Import : public std::enable_shared_from_this<Emqx5Import> {
  public:
   using Done = std::function<void(const Result<ImportReport>&)>;
 
-  Emqx5Import(Context& context, bool with_settings, Now now, Done done)
-      : context_(context), with_settings_(with_settings), now_(now), done_(std::move(done)) {}
+  Emqx5Import(Context& context, bool with_settings, ImportMode mode, Now now, Done done)
+      : context_(context), with_settings_(with_settings), mode_(mode), now_(now), done_(std::move(done)) {}
 
   void start(std::string archive) {
     context_.host.offload(
@@ -217,13 +212,18 @@ class Emqx5Import : public std::enable_shared_from_this<Emqx5Import> {
     auto translated = context_.backups->translate_emqx5((*data_)->cluster_hocon);
     if (!translated) return done_(tl::unexpected(translated.error()));
     settings_ = *std::move(translated);
-    report_ = {.notes = settings_.omitted, .remarks = settings_.remarks};
+    report_ = {.notes = settings_.omitted, .remarks = settings_.remarks, .changes = ImportChanges(mode_)};
     if (!with_settings_) return write_rows();
     if (!settings_.obstacles.empty()) return refuse({settings_.obstacles.begin(), settings_.obstacles.end()});
     report_.notes.insert(report_.notes.end(), settings_.unapplied.begin(), settings_.unapplied.end());
-    if (settings_.changes.empty()) return write_rows();
+    const SettingsImport values(context_, settings_.changes, mode_);
+    if (!values.kept().empty())
+      return refuse(
+          {fmt::format("--add-only would keep other values of {}", fmt::join(values.kept(), ", "))});
+    values.note({}, report_.changes);
+    if (values.wanted().empty()) return write_rows();
     change_cluster_config(
-        context_, settings_.changes, {}, now_,
+        context_, values.wanted(), {.dry_run = mode_.dry_run}, now_,
         [self = shared_from_this()](const auto& changes) { self->settings_changed(changes); });
   }
 
@@ -239,6 +239,7 @@ class Emqx5Import : public std::enable_shared_from_this<Emqx5Import> {
     }
     if (!refusals.empty()) return refuse(refusals);
     report_.imported["settings"] = keys.size();
+    if (mode_.dry_run) return write_rows();
     report_.remarks.push_back(fmt::format("Set on all nodes: {}", fmt::join(keys, ", ")));
     if (!pending.empty()) {
       report_.notes.push_back(fmt::format(
@@ -263,6 +264,7 @@ class Emqx5Import : public std::enable_shared_from_this<Emqx5Import> {
 
   Context& context_;
   const bool with_settings_;
+  const ImportMode mode_;
   const Now now_;
   const Done done_;
   const std::shared_ptr<Result<Emqx5Export>> data_ = std::make_shared<Result<Emqx5Export>>();
@@ -283,10 +285,12 @@ Result<bool> wants_emqx5_settings(std::string_view overrides) {
 }  // namespace
 
 void import_emqx5(Context& context, std::string archive, Now now,
-                  std::function<void(const Result<ImportReport>&)> done, std::string_view overrides) {
+                  std::function<void(const Result<ImportReport>&)> done, std::string_view overrides,
+                  ImportMode mode) {
   const auto with_settings = wants_emqx5_settings(overrides);
   if (!with_settings) return done(tl::unexpected(with_settings.error()));
-  std::make_shared<Emqx5Import>(context, *with_settings, now, std::move(done))->start(std::move(archive));
+  std::make_shared<Emqx5Import>(context, *with_settings, mode, now, std::move(done))
+      ->start(std::move(archive));
 }
 
 }  // namespace meshmq::admin

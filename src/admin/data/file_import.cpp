@@ -15,6 +15,7 @@
 #include "admin/data/backup_import.hpp"
 #include "admin/data/emqx5_export.hpp"
 #include "admin/data/emqx5_import.hpp"
+#include "admin/data/entry_import.hpp"
 #include "admin/data/import_row.hpp"
 #include "admin/data/mosquitto_import.hpp"
 #include "admin/data/tar_archive.hpp"
@@ -44,8 +45,12 @@ ConfigValues settings_of(const boost::json::object& document) {
 /// Applies a document whose syntax has been checked.
 class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
  public:
-  DocumentImport(Context& context, FileSource file, JsonOutline outline, Imported done)
-      : context_(context), file_(std::move(file)), outline_(std::move(outline)), done_(std::move(done)) {}
+  DocumentImport(Context& context, FileSource file, JsonOutline outline, ImportMode mode, Imported done)
+      : context_(context),
+        file_(std::move(file)),
+        outline_(std::move(outline)),
+        mode_(mode),
+        done_(std::move(done)) {}
 
   /// Settings come first, because they may raise limits that the rows need.
   void start(Now now) {
@@ -56,9 +61,9 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
   using Rows = std::vector<ParsedRow>;
 
   void apply_settings(Now now, const std::function<void()>& then) {
-    if (settings_.empty() || context_.configuration == nullptr) return then();
+    if (settings_.wanted().empty() || mode_.dry_run || context_.configuration == nullptr) return then();
     const Audit::Acting acting(context_.audit, author_);
-    apply_usable_groups(context_, settings_, now,
+    apply_usable_groups(context_, settings_.wanted(), now,
                         [self = shared_from_this(), now, then](const std::vector<ConfigChange>& changes) {
                           self->changes_ = changes;
                           self->context_.when_known(now, then);
@@ -114,9 +119,11 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
 
   void finish() {
     context_.control.jobs().start(import_job, [self = shared_from_this()](Budget&, Now now) {
-      const auto answer = [self, report = self->rows_->finish(now)] { self->answer(report); };
-      // A setting may refer to a resource that exists only now.
-      any_refused(self->changes_) ? self->apply_settings(now, answer) : answer();
+      self->rows_->finish(now, [self, now](const Result<ImportReport>& report) {
+        const auto answer = [self, report] { self->answer(*report); };
+        // A setting may refer to a resource that exists only now.
+        any_refused(self->changes_) ? self->apply_settings(now, answer) : answer();
+      });
       return true;
     });
   }
@@ -132,16 +139,18 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
       }
     }
     if (!applied.empty()) report.imported["settings"] = applied.size();
+    settings_.note(changes_, report.changes);
     done_(report);
   }
 
   Context& context_;
   const FileSource file_;
   const JsonOutline outline_;
+  const ImportMode mode_;
   const Imported done_;
   const Author author_ = context_.audit.author();
-  const ConfigValues settings_ = settings_of(outline_.members);
-  const std::unique_ptr<RowImport> rows_ = RowImport::make(context_, outline_);
+  const SettingsImport settings_{context_, settings_of(outline_.members), mode_};
+  const std::unique_ptr<RowImport> rows_ = RowImport::make(context_, outline_, mode_);
   std::vector<ConfigChange> changes_;
   std::size_t sections_opened_ = 0;
   std::string section_;
@@ -167,24 +176,30 @@ bool begins_like_export(std::string_view beginning) {
          (is_encoded && (has("version") || std::ranges::any_of(import_sections, has)));
 }
 
-void import_dynsec(Context& context, dynsec::File file, const Imported& done) {
-  node::DynamicSecurity& security = context.control.dynsec();
-  ImportReport report{.imported = {{"dynsec", file.entities.size()}}, .remarks = file.warnings};
-  if (!security.enabled())
-    report.remarks.emplace_back("dynamic security applies once auth.dynsec.enable is true");
-  const auto write = [&security](const node::dynsec::NamedEntity& one, Now now) {
-    security.table().put(one.kind, one.name, one.entity, now);
+void import_dynsec(Context& context, dynsec::File file, ImportMode mode, const Imported& done) {
+  const auto report =
+      std::make_shared<ImportReport>(ImportReport{.imported = {{"dynsec", file.entities.size()}},
+                                                  .remarks = file.warnings,
+                                                  .changes = ImportChanges(mode)});
+  if (!context.control.dynsec().enabled())
+    report->remarks.emplace_back("dynamic security applies once auth.dynsec.enable is true");
+  const auto write = [&context, report](const node::dynsec::NamedEntity& one, Now now) {
+    EntryImport{context, report->changes, "dynsec", now}.dynsec_entity(one);
     return one.entity.acls.size() * Budget::bytes_per_unit;
   };
   run_writes(context, import_job, writing_each(cursor_over(std::move(file.entities)), write),
-             [done, report] { done(report); });
+             [done, report] { done(*report); });
 }
 
 /// Finds out what a file is. JSON in UTF-8 is checked piece by piece; other known kinds are loaded whole.
 class FileImport : public std::enable_shared_from_this<FileImport> {
  public:
-  FileImport(Context& context, FileSource file, std::string overrides, Imported done)
-      : context_(context), file_(std::move(file)), overrides_(std::move(overrides)), done_(std::move(done)) {}
+  FileImport(Context& context, FileSource file, std::string overrides, ImportMode mode, Imported done)
+      : context_(context),
+        file_(std::move(file)),
+        overrides_(std::move(overrides)),
+        mode_(mode),
+        done_(std::move(done)) {}
 
   void next_piece() {
     in_background(
@@ -257,9 +272,9 @@ class FileImport : public std::enable_shared_from_this<FileImport> {
   void apply(Now now) {
     const Audit::Acting acting(context_.audit, author_);
     if (is_gzip(foreign_) || is_tar(foreign_))
-      return import_emqx5(context_, std::move(foreign_), now, done_, overrides_);
-    if (dynsec_) return import_dynsec(context_, *std::move(dynsec_), done_);
-    if (!foreign_.empty()) return import_mosquitto(context_, std::move(foreign_), now, done_);
+      return import_emqx5(context_, std::move(foreign_), now, done_, overrides_, mode_);
+    if (dynsec_) return import_dynsec(context_, *std::move(dynsec_), mode_, done_);
+    if (!foreign_.empty()) return import_mosquitto(context_, std::move(foreign_), mode_, now, done_);
     boost::system::error_code error;
     const boost::json::value overrides = boost::json::parse(overrides_, error);
     if (!overrides.is_object()) return done_(fail(Errc::malformed, "--env must be a JSON object"));
@@ -269,12 +284,13 @@ class FileImport : public std::enable_shared_from_this<FileImport> {
       outline.long_lists.erase(std::string(name));
     }
     if (!is_supported_export(outline)) return done_(fail(Errc::invalid_argument, "Unsupported version."));
-    std::make_shared<DocumentImport>(context_, file_, std::move(outline), done_)->start(now);
+    std::make_shared<DocumentImport>(context_, file_, std::move(outline), mode_, done_)->start(now);
   }
 
   Context& context_;
   FileSource file_;
   const std::string overrides_;
+  const ImportMode mode_;
   const Imported done_;
   const Author author_ = context_.audit.author();
   const std::size_t bytes_max_ = context_.backups->bytes_max();
@@ -285,8 +301,17 @@ class FileImport : public std::enable_shared_from_this<FileImport> {
 
 }  // namespace
 
-void import_data(Context& context, FileSource file, Imported done, std::string overrides) {
-  std::make_shared<FileImport>(context, std::move(file), std::move(overrides), std::move(done))->next_piece();
+void import_data(Context& context, FileSource file, Imported done, std::string overrides, ImportMode mode) {
+  const auto without_kept = [respond = std::move(done)](Result<ImportReport> report) {
+    if (!report) return respond(report);
+    // Rows are counted as they are read, and settings as they are applied.
+    for (auto& [section, count] : report->imported) {
+      if (section != "settings") count -= std::min(count, report->changes.kept(section));
+    }
+    respond(report);
+  };
+  std::make_shared<FileImport>(context, std::move(file), std::move(overrides), mode, without_kept)
+      ->next_piece();
 }
 
 }  // namespace meshmq::admin

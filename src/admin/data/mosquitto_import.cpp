@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "admin/context/bulk.hpp"
+#include "admin/data/entry_import.hpp"
 #include "admin/data/mosquitto_database.hpp"
-#include "admin/data/retained_import.hpp"
 #include "base/text.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/mosquitto_hash.hpp"
@@ -99,13 +99,14 @@ Result<MosquittoRows> rows_of_database(std::string_view file, Now now) {
 void write_mosquitto_rows(Context& context, MosquittoRows rows, const Imported& done) {
   const auto report = std::make_shared<ImportReport>(std::move(rows.report));
   const auto write_user = [&context, report](const auto& user, Now now) {
-    context.control.access().tables().put_user({node::SubjectKind::username, user.first},
-                                               {.created_at = now.wall, .hash = user.second}, now);
+    EntryImport{context, report->changes, "users", now}.user({node::SubjectKind::username, user.first},
+                                                             {.created_at = now.wall, .hash = user.second});
     ++report->imported["users"];
     return user.first.size() + user.second.size();
   };
   const auto write_message = [&context, report](const mqtt::MessagePtr& message, Now now) {
-    if (const std::string why = keep_retained(context, message, now); why.empty()) {
+    const EntryImport entry{context, report->changes, "retained", now};
+    if (const std::string why = entry.retained(message); why.empty()) {
       ++report->imported["retained"];
     } else {
       report->notes.push_back(fmt::format("{}: skipped, {}", message->topic(), why));
@@ -124,14 +125,15 @@ bool is_of_mosquitto(std::string_view file) {
   return is_mosquitto_database(file) || is_password_file(file);
 }
 
-void import_mosquitto(Context& context, std::string file, Now now, const Imported& done) {
+void import_mosquitto(Context& context, std::string file, ImportMode mode, Now now, const Imported& done) {
   in_background(
       context,
       [file = std::move(file), now] {
         return is_mosquitto_database(file) ? rows_of_database(file, now) : rows_of_password_file(file);
       },
-      [&context, done](Result<MosquittoRows> rows) {
+      [&context, mode, done](Result<MosquittoRows> rows) {
         if (!rows) return done(tl::unexpected(rows.error()));
+        rows->report.changes = ImportChanges(mode);
         write_mosquitto_rows(context, *std::move(rows), done);
       });
 }

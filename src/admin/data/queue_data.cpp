@@ -26,8 +26,13 @@ void import_queues(Context& context, const boost::json::array& rows, Now now, Im
     const json::Value object = json::parse_json(boost::json::serialize(row)).value_or(json::Value());
     const std::string_view name = object["name"].text();
     const broker::QueueFields fields = queue_fields(object);
-    const Result<void> stored =
-        queues.find(name) ? queues.update(name, fields, now) : queues.create(fields, now);
+    const auto current = queues.find(name);
+    const auto is_same = [&](const broker::QueueDefinition& old) {
+      return broker::with_fields(old, fields) == old;
+    };
+    const Result<void> stored = report.changes.apply("queues", name, compare_existing(current, is_same), [&] {
+      return current ? queues.update(name, fields, now) : queues.create(fields, now);
+    });
     if (stored)
       ++report.imported["queues"];
     else

@@ -219,8 +219,9 @@ class BackedUpNode final : public testing::ContextTest {
 };
 
 // Not exported: delayed messages, traces, topic metrics, login tokens, keys of mock salts, pins,
-// the tokens and keys of single sign-on, and Sparkplug births.
-static_assert(cluster::shared_tables.size() == 15 + 9, "add the new table to the export and to BackedUpNode");
+// the tokens and keys of single sign-on, Sparkplug births, and backup times.
+static_assert(cluster::shared_tables.size() == 15 + 10,
+              "add the new table to the export and to BackedUpNode");
 
 TEST(BackupRoundTrip, EveryTableComesBackEqual) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {

@@ -82,8 +82,13 @@ Json export_definitions(Context& context, rule::DefinitionKind kind) {
 
 void import_definitions(Context& context, const rule::Definitions& definitions, Now now,
                         ImportReport& report) {
-  const auto put = [&](const char* section, const std::string& id, const auto& definition) {
-    const auto stored = integration_of(context).put(definition, now);
+  node::Integration& integration = integration_of(context);
+  const auto put = [&](const char* section, const std::string& id, const auto& definition,
+                       const auto& current) {
+    const auto is_same = [&](const auto& old) { return rule::encode(old) == rule::encode(definition); };
+    const Existing existing = compare_existing(current.contains(id) ? &current.at(id) : nullptr, is_same);
+    const auto stored =
+        report.changes.apply(section, id, existing, [&] { return integration.put(definition, now); });
     if (stored)
       ++report.imported[section];
     else
@@ -91,14 +96,14 @@ void import_definitions(Context& context, const rule::Definitions& definitions, 
   };
   for (rule::Resource resource : definitions.resources) {
     if (resource.created_at == 0) resource.created_at = now.wall;
-    put("resources", resource.id, resource);
+    put("resources", resource.id, resource, integration.catalog().resources);
   }
   for (const rule::SharedAction& action : definitions.actions)
-    put("shared_actions", action.action.id, action);
+    put("shared_actions", action.action.id, action, integration.catalog().actions);
   for (rule::Rule one : definitions.rules) {
     if (one.created_at == 0) one.created_at = now.wall;
     rule::assign_action_ids(one);
-    put("rules", one.id, one);
+    put("rules", one.id, one, integration.catalog().rules);
   }
 }
 

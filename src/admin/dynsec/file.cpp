@@ -170,10 +170,8 @@ Json export_row(const NamedEntity& one) {
   return Json::object(members);
 }
 
-Result<void> import_row(node::dynsec::Table& table, const boost::json::value& row, Now now) {
-  return read_row(Fields(row)).map([&](const NamedEntity& one) {
-    table.put(one.kind, one.name, one.entity, now);
-  });
+Result<NamedEntity> parse_export_row(const boost::json::value& row) {
+  return read_row(Fields(row));
 }
 
 }  // namespace meshmq::admin::dynsec

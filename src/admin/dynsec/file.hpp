@@ -28,6 +28,6 @@ Jobs::Step seeding(node::dynsec::Table& table, File file);
 Cursor<node::dynsec::NamedEntity> scan_for_export(const node::dynsec::Directory& directory);
 /// With the password hash.
 Json export_row(const node::dynsec::NamedEntity& one);
-Result<void> import_row(node::dynsec::Table& table, const boost::json::value& row, Now now);
+Result<node::dynsec::NamedEntity> parse_export_row(const boost::json::value& row);
 
 }  // namespace meshmq::admin::dynsec

@@ -9,6 +9,7 @@
 #include "admin/context/diagnostics.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/access/access_reviews.hpp"
+#include "node/backup/last_backup.hpp"
 
 namespace meshmq::admin {
 
@@ -83,6 +84,16 @@ void add_listener_findings(const Host& host, Findings& found) {
   found.push_back(std::move(finding));
 }
 
+void add_backup_findings(std::optional<Duration> age, Findings& found) {
+  if (!age) {
+    found.push_back({"no_backup", Severity::advice, "the cluster has never been backed up",
+                     "Run `meshmq_ctl data backup <Directory>` every day."});
+  } else if (const auto days = std::chrono::floor<std::chrono::days>(*age).count(); days >= 2) {
+    found.push_back({"backup_overdue", Severity::warning, fmt::format("the last backup is {} days old", days),
+                     "Check the job that runs `meshmq_ctl data backup`."});
+  }
+}
+
 struct ClientCheck {
   broker::AffectedClients broker::ClientProblems::*clients;
   const char* id;
@@ -125,12 +136,13 @@ void add_client_findings(const std::vector<node::QueryReply>& replies, Findings&
   }
 }
 
-Findings all_findings(Context& context, const std::vector<node::QueryReply>& replies) {
+Findings all_findings(Context& context, const std::vector<node::QueryReply>& replies, Now now) {
   Findings found = access_findings(context);
   if (context.diagnostics != nullptr)
     std::ranges::move(context.diagnostics->checklist_findings(), std::back_inserter(found));
   add_alarm_findings(context, found);
   add_listener_findings(context.host, found);
+  add_backup_findings(context.control.last_backup().age(now), found);
   add_client_findings(replies, found);
   if (const std::string why = context.not_ready_reason(); !why.empty()) {
     found.push_back({"not_ready", Severity::warning, "the node is not ready for clients: " + why,
@@ -188,9 +200,9 @@ Findings access_findings(Context& context) {
 }
 
 void find_on_this_node(Context& context, Now now, const std::function<void(const Findings&)>& done) {
-  const auto collect = [&context, done](std::vector<node::QueryReply> replies) {
-    const auto report = [&context, done, replies = std::move(replies)] {
-      done(all_findings(context, replies));
+  const auto collect = [&context, done, now](std::vector<node::QueryReply> replies) {
+    const auto report = [&context, done, now, replies = std::move(replies)] {
+      done(all_findings(context, replies, now));
     };
     if (context.diagnostics == nullptr) return report();
     context.diagnostics->check_files(

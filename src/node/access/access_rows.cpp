@@ -201,6 +201,19 @@ std::optional<AclKey> acl_from_key(std::string_view key) {
   return result;
 }
 
+AclListRow AclListRow::of(const broker::AclRules& list) {
+  AclListRow row;
+  for (const broker::AclRule& rule : list) {
+    for (const broker::AclTopic& where : rule.everywhere ? std::vector<broker::AclTopic>{{"#"}} : rule.topics)
+      row.rules.push_back({.allow = rule.allow,
+                           .action = rule.action,
+                           .topics = {where},
+                           .qos = rule.qos,
+                           .retain = rule.retain});
+  }
+  return row;
+}
+
 std::string AclListRow::encode() const {
   std::string bytes;
   ByteWriter w(bytes);

@@ -90,6 +90,8 @@ std::optional<AclKey> acl_from_key(std::string_view key);
 struct AclListRow {
   broker::AclRules rules{};
 
+  /// A rule with several topics becomes several rules.
+  static AclListRow of(const broker::AclRules& list);
   std::string encode() const;
   static std::optional<AclListRow> decode(std::string_view bytes);
 };

@@ -190,9 +190,13 @@ std::vector<AccessRevoked> AccessTables::take_revoked(Now now, bool protects_use
 
 // ---------------------------------------------------------------- ACL rules
 
+AclRows AccessTables::acl_rows(const Subject& subject, std::string_view topic) const {
+  return find_row<AclRows>(rules_, acl_key(subject, topic)).value_or(AclRows());
+}
+
 void AccessTables::put_acl_rule(const Subject& subject, std::string_view topic, const AclRow& row, Now now) {
   const std::string key = acl_key(subject, topic);
-  AclRows rows = find_row<AclRows>(rules_, key).value_or(AclRows());
+  AclRows rows = acl_rows(subject, topic);
   rows.put(row);
   writer_.write(SharedTable::acl, rules_, key, rows.encode(), now);
 }
@@ -227,15 +231,7 @@ std::optional<broker::AclRules> AccessTables::acl_list(const Subject& subject) c
 }
 
 void AccessTables::put_acl_list(const Subject& subject, const broker::AclRules& list, Now now) {
-  AclListRow row;
-  for (const broker::AclRule& rule : list) {
-    for (const broker::AclTopic& where : rule.everywhere ? std::vector<broker::AclTopic>{{"#"}} : rule.topics)
-      row.rules.push_back({.allow = rule.allow,
-                           .action = rule.action,
-                           .topics = {where},
-                           .qos = rule.qos,
-                           .retain = rule.retain});
-  }
+  const AclListRow row = AclListRow::of(list);
   const bool denies = !std::ranges::all_of(row.rules, &broker::AclRule::allow);
   if (denies) put_acl_rule(subject, list_guard_topic, list_guard, now);
   writer_.write(SharedTable::acl_lists, lists_, subject.key(), row.encode(), now);

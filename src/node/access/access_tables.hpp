@@ -54,6 +54,7 @@ class AccessTables {
   bool is_scram_user(std::string_view username) const;
 
   // --- ACL rules
+  AclRows acl_rows(const Subject& subject, std::string_view topic) const;
   /// Keeps the verdict for the other action on this topic.
   void put_acl_rule(const Subject& subject, std::string_view topic, const AclRow& row, Now now);
   /// Removes the verdicts for both actions.

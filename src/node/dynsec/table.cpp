@@ -129,7 +129,7 @@ void Table::put(Kind kind, std::string_view name, const Entity& wanted, Now now)
 void Table::erase(Kind kind, std::string_view name, Now now) {
   const std::string id = id_of(kind, name);
   const std::uint32_t generation = generation_of(kind, name);
-  std::string value(generation != 0 || rows_.find(seed_prefix(seed_) + id) != nullptr ? deleted_value : "");
+  std::string value(generation != 0 || is_seeded(kind, name) ? deleted_value : "");
   if (generation != 0) ByteWriter(value).u32(generation);
   edit(id, value, now);
 }
@@ -160,6 +160,10 @@ bool Table::has_reached(Stage stage) const {
 
 bool Table::is_initialized() const {
   return has_reached(Stage::complete);
+}
+
+bool Table::is_seeded(Kind kind, std::string_view name) const {
+  return rows_.find(seed_prefix(seed_) + id_of(kind, name)) != nullptr;
 }
 
 void Table::begin_seed(std::uint64_t seed, Now now) {

@@ -56,6 +56,8 @@ class Table {
   void end_seed(std::uint64_t seed, Now now);
   /// Returns the seed that applies, or 0 if there is none.
   std::uint64_t seed() const { return seed_; }
+  /// Whether that seed has an entity of this name.
+  bool is_seeded(Kind kind, std::string_view name) const;
   /// If anything was ever edited, makes the current seed outrank those that a joining node brings.
   void defend_seed(Now now);
 

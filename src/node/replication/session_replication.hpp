@@ -82,6 +82,8 @@ class SessionReplication final : public ControlPart {
     const replica_wire::Report* report = replica_reports_.report_of(node);
     return report != nullptr && report->has_room;
   }
+  /// As the workers know it; nothing on a node without a journal.
+  const std::optional<SessionPlacement>& last_placement() const { return told_; }
   const ReplicationStreams& streams() const { return streams_; }
   std::uint64_t promoted_sessions() const { return promotion_.promoted_sessions(); }
   /// The first invariant that is violated, as a literal; empty: none.

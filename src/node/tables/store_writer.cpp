@@ -41,12 +41,12 @@ void StoreWriter::hurry() {
 }
 
 std::optional<TimePoint> StoreWriter::deferred_until() const {
-  if (under_way_ != 0 || next_.empty() || failing_ || not_urgent_ != last_) return std::nullopt;
+  if (under_way_ != 0 || next_.empty() || failing_ || held_ || not_urgent_ != last_) return std::nullopt;
   return delay_ends_;
 }
 
 void StoreWriter::end_of_turn(Now now) {
-  if (under_way_ != 0 || next_.empty() || now.mono < not_before_) return;
+  if (under_way_ != 0 || next_.empty() || held_ || now.mono < not_before_) return;
   if (deferred_until() > now.mono) return;
   if (on_batch) on_batch();
   under_way_ = not_urgent_ = last_;

@@ -45,6 +45,9 @@ class StoreWriter {
   /// When end_of_turn() must be called again for deferred changes, if there are any.
   std::optional<TimePoint> deferred_until() const;
 
+  /// While it is held, no batch is submitted: see backup::WriteHold.
+  void set_held(bool held) { held_ = held; }
+
   std::uint64_t last() const { return last_; }
   std::uint64_t durable() const { return durable_; }
   /// Everything so far is on disk.
@@ -78,6 +81,7 @@ class StoreWriter {
   std::size_t batch_size_ = 0;
   std::uint64_t durable_ = 0;
   bool failing_ = false;
+  bool held_ = false;
   TimePoint not_before_{};
 };
 

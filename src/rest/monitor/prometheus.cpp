@@ -156,6 +156,12 @@ void add_health(Exposition& page, const Exposed& exposed) {
   page.gauge("meshmq_cluster_nodes_missing",
              "Nodes unreachable for longer than cluster.autoclean without a clean shutdown",
              exposed.cluster.missing.size());
+  page.gauge("meshmq_last_backup_timestamp_seconds",
+             "When the last complete backup of the cluster was taken; 0 if there was none",
+             exposed.control.last_backup_at / 1000);
+  page.counter("meshmq_backup_hold_timeouts_total",
+               "Attempts at a backup that this node ended after holding its writes for a second",
+               exposed.control.backup_hold_timeouts);
   std::set<std::string> drifting;
   for (const auto& [node, keys] : exposed.drift) drifting.insert(keys.begin(), keys.end());
   page.gauge("meshmq_cluster_config_drift", "Configuration keys that differ on some running member",

@@ -8,6 +8,7 @@ namespace meshmq::rest::diagnosis_shapes {
 inline constexpr Field checkup[] = {
     {"checked", "[string]", "The nodes that were checked"},
     {"findings", "[Finding]", "The most severe first"},
+    {"last_backup_age", "integer", "Seconds since the last backup; absent if there was none", true},
 };
 
 inline constexpr Field finding[] = {

@@ -42,6 +42,8 @@ void import_file(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string name = body.needed("filename");
   const auto* env = body.find("env");
+  const admin::ImportMode mode{.dry_run = body.boolean("dry_run", false),
+                               .add_only = body.boolean("add_only", false)};
   if (!body.good()) return call.fail(body.code(), body.problem());
   const auto* kept = files(api, call);
   if (kept == nullptr) return;
@@ -51,7 +53,8 @@ void import_file(ApiServer& api, const Call& call) {
     if (!report) return call.fail(Code::unknown, report.error().message);
     call.ok(admin::report_json(*report));
   };
-  admin::import_data(api.context(), *document, done, env == nullptr ? "{}" : boost::json::serialize(*env));
+  admin::import_data(api.context(), *document, done, env == nullptr ? "{}" : boost::json::serialize(*env),
+                     mode);
 }
 
 void download_file(ApiServer& api, const Call& call) {

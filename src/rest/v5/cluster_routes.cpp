@@ -59,6 +59,8 @@ void post_import(ApiServer& api, const Call& call) {
   const std::string name = body.needed("filename");
   if (body.has("node") && body.text("node") != api.context().name)
     body.fail(Code::bad_parameter, "send this request to the node that has the file");
+  if (body.boolean("dry_run", false) || body.boolean("add_only", false))
+    body.fail(Code::bad_parameter, "dry_run and add_only require POST /api/v4/data/import");
   if (!body.good()) return bad_request(call, body.problem());
   if (api.context().backups == nullptr) return call.fail(Code::unknown, "this node has no backup directory");
   const auto file = api.context().backups->open(name);

@@ -29,6 +29,8 @@ class MembershipFile {
   /// The node of which this one is a copy, while it stays out of the cluster; otherwise empty.
   std::string copy_of() const { return data_.read(copy_note).value_or(""); }
   void forget_copy() const { data_.remove(copy_note); }
+  Result<void> save(const std::string& image) const;
+  /// As save(), but only logs a failure.
   void replace(const std::string& image) const;
   void remove(const std::string& former) const { data_.remove(name_for(former)); }
 
@@ -40,7 +42,6 @@ class MembershipFile {
   static std::string name_for(const std::string& node) { return "membership." + node; }
   Result<std::string> adopt(const std::string& former) const;
   Result<std::string> load(const std::string& node) const;
-  Result<void> save(const std::string& image) const;
 
   const DataDir& data_;
   const std::string node_;

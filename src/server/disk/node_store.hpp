@@ -37,6 +37,9 @@ class NodeStore {
   void begin(const config::Config& config);
   /// `done` is called on the store's thread.
   void put(node::StoreBatch batch, store::CommitThread::Done done);
+  void query(store::CommitThread::Reader reader) {
+    if (thread_) thread_->read(std::move(reader));
+  }
   SessionDatabase& sessions() { return sessions_; }
   /// Writes the pending batches and closes the database.
   void close();

@@ -8,6 +8,7 @@
 
 #include "admin/operations/messages.hpp"
 #include "net/io/step_meter.hpp"
+#include "node/backup/transfer.hpp"
 #include "server/management/call_audit.hpp"
 
 namespace meshmq::server {
@@ -64,6 +65,7 @@ void RemoteCalls::call(const erldist::RpcCall& call, Now now, Done done, admin::
       is(call, "meshmq_ctl", "run_command", 2)) {
     return run_command(call, now, std::move(done), std::move(caller_gone));
   }
+  if (call.module == node::backup::rpc_module && backup) return backup(call, now, done, caller_gone);
   if (is(call, "meshmq", "publish", 3)) return publish(call.arguments, now, done);
   RemoteAnswer answer;
   if (is(call, "meshmq", "status", 0)) {

@@ -29,16 +29,20 @@ struct RemoteAnswer {
 ///     meshmq:publish(Topic, Payload, QoS)     ok | {error, Reason}
 ///     meshmq:status()                         #{running_nodes => [...], stopped_nodes => [...]}
 ///     meshmq:data_id()                        a binary that copies of this node's data directory share
+///     meshmq_backup:...                       see docs/wire/backup-v1.md
 ///
 /// Thread rule: one owner, the control thread.
 class RemoteCalls {
  public:
   using Done = std::function<void(RemoteAnswer)>;
+  /// Serves all functions of an Erlang module.
+  using Module = std::function<void(const erldist::RpcCall&, Now, const Done&, const admin::CallerGone&)>;
 
   /// All arguments must outlive this object.
   RemoteCalls(admin::CommandTable& commands, node::Control& control, admin::Audit& audit)
       : commands_(commands), control_(control), audit_(audit) {}
   std::string data_id;
+  Module backup;
 
   /// `done` is called once, perhaps before call() returns.
   void call(const erldist::RpcCall& call, Now now, Done done, admin::CallerGone caller_gone = {});

@@ -22,6 +22,8 @@
 #include "mesh/rpc_connection.hpp"
 #include "net/io/thread_priority.hpp"
 #include "net/tls/dist_tls.hpp"
+#include "server/backup/restore.hpp"
+#include "server/backup/restore_target.hpp"
 #include "server/diagnostics/crash_report.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/disk/membership_file.hpp"
@@ -174,6 +176,7 @@ Result<int> start_and_run(const Options& options, Configured configured, bool to
   reserve_descriptors();
   const auto data = DataDir::open(loaded.config.data_dir);
   if (!data) return tl::unexpected<Error>(data.error());
+  if (auto whole = check_restore_finished(data->path()); !whole) return tl::unexpected(whole.error());
   const LogOutputOptions logging = log_options(loaded.config, to_console);
   report_crashes(*data, logging);
   const auto log = LogOutput::open(logging);
@@ -529,6 +532,16 @@ int adopt(const Options& options) {
   });
 }
 
+int run_restore(const Options& options) {
+  const auto report = [](const Result<void>& result) {
+    return result ? success : complain(result.error().message);
+  };
+  if (options.restore.check) return report(check_backup(options.restore));
+  const config::Loaded loaded = load(options, LoadTo::locate).loaded;
+  for (const std::string& error : loaded.errors) complain(error);
+  return loaded.errors.empty() ? report(restore_backup(options.restore, loaded.config)) : exit_failure;
+}
+
 }  // namespace
 
 int run(const Options& options) {
@@ -552,6 +565,8 @@ int run(const Options& options) {
       return init(options);
     case Action::downgrade:
       return downgrade(options);
+    case Action::restore:
+      return run_restore(options);
     case Action::adopt:
       return adopt(options);
     case Action::check_config:

@@ -30,6 +30,7 @@ constexpr Verb verbs[] = {
     {"version", Action::version, "Print the version"},
     {"check-config", Action::check_config, "Validate the configuration without starting a node"},
     {"init", Action::init, "Write the configuration and certificates of a secure cluster"},
+    {"restore", Action::restore, "Verify a backup, and fill an empty data directory from it"},
     {"adopt", Action::adopt, "Assign the data directory of a renamed node to its new node.name"},
     {"downgrade", Action::downgrade,
      "Prepare a stopped node for an earlier version, and name what that cannot use"},
@@ -65,6 +66,21 @@ void add_init_options(CLI::App& to, InitOptions& init) {
       ->excludes(add);
   to.add_flag("--in-place", init.in_place, "Run each node from its folder, without installing the files")
       ->needs(hosts);
+}
+
+void add_restore_options(CLI::App& to, RestoreOptions& restore) {
+  to.add_option("DIR", restore.directory, "The directory that `meshmq_ctl data backup` wrote")->required();
+  CLI::Option* check =
+      to.add_flag("--check", restore.check, "Only verify the backup, and show what it holds");
+  CLI::Option* copy =
+      to.add_flag("--copy", restore.copy, "For a restore test: join no cluster, and run no sink or bridge")
+          ->excludes(check);
+  to.add_option("--from", restore.from, "The node to copy. Default: node.name")->needs(copy);
+  to.add_option("--rename", restore.renames, "OLD=NEW for every node of the backup, comma-separated")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->excludes(check)
+      ->excludes(copy);
 }
 
 bool sets_data_dir(const std::vector<std::string>& settings) {
@@ -113,6 +129,7 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
     CLI::App* sub = app.add_subcommand(verb.word, verb.help);
     verb.action == Action::init ? add_init_options(*sub, options.init) : add_options(*sub);
     if (verb.action == Action::version) sub->add_flag("--verbose", options.verbose, "Also print the commit");
+    if (verb.action == Action::restore) add_restore_options(*sub, options.restore);
     if (verb.action == Action::adopt)
       sub->add_flag("--copy", options.copy, "For a restore test: join no cluster, and run no sink or bridge");
     if (verb.action == Action::downgrade)

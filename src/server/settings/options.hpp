@@ -20,6 +20,7 @@ enum class Action {
   version,
   check_config,
   init,
+  restore,
   adopt,
   downgrade
 };
@@ -41,6 +42,14 @@ struct InitOptions {
   bool in_place = false;
 };
 
+struct RestoreOptions {
+  std::string directory;
+  bool check = false;
+  bool copy = false;
+  std::optional<std::string> from;   ///< the node whose copy this one becomes
+  std::vector<std::string> renames;  ///< OLD=NEW
+};
+
 struct Options {
   Action action = Action::foreground;
   std::optional<std::string> config_file;
@@ -56,6 +65,7 @@ struct Options {
   bool copy = false;     ///< adopt: the original may be running
   std::optional<std::string> downgrade_to;
   InitOptions init{};
+  RestoreOptions restore{};
 };
 
 /// The program is to end at once: help was asked for and printed, or the arguments are wrong.

@@ -53,7 +53,7 @@ TEST(Options, MistakesEndTheProgram) {
   EXPECT_EQ(std::get<ExitStatus>(parse({"dance"})).code, 2);
   EXPECT_EQ(::testing::internal::GetCapturedStderr(),
             "Usage: meshmq {foreground|console|start|stop|restart|ping|pid|version|check-config|"
-            "init|adopt|downgrade}\n"
+            "init|restore|adopt|downgrade}\n"
             "unknown command dance; see `meshmq help`\n");
   EXPECT_EQ(std::get<ExitStatus>(parse({"foreground", "--nonsense"})).code, 2);
   EXPECT_EQ(std::get<ExitStatus>(parse({"foreground", "--set"})).code, 2);

@@ -4,10 +4,8 @@
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
-#include <cstdlib>
 #include <utility>
 #include <vector>
 
@@ -30,6 +28,7 @@
 #include "server/auth/access_wiring.hpp"
 #include "server/auth/bootstrap.hpp"
 #include "server/auth/hook_wiring.hpp"
+#include "server/backup/backup_service.hpp"
 #include "server/control/await_orders.hpp"
 #include "server/control/control_shell.hpp"
 #include "server/control/control_ticker.hpp"
@@ -347,6 +346,7 @@ Result<void> NodeProcess::Impl::start_control() {
   os_monitor_ = std::make_unique<admin::OsMonitor>(host_, control_->alarms(), os_monitor_settings(config_));
   remote_calls_ = std::make_unique<RemoteCalls>(*commands_, *control_, context_->audit);
   remote_calls_->data_id = ensure_data_id(data_);
+  remote_calls_->backup = make_backup_service({io_, shell_, *store_, *context_, data_});
   management_.attach(
       *context_, [this](const std::function<void()>& run) { shell_.event([&](node::Control&) { run(); }); });
   host_.attach(management_);
