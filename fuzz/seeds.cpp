@@ -146,6 +146,12 @@ void add_jwt(Seeds& seeds) {
   seeds.add("jwt", keys + R"("oct","alg":"HS512","use":"sig","k":"c2ln"}]})");
 }
 
+void add_backup_manifest(Seeds& seeds) {
+  seeds.add("backup_manifest",
+            "meshmq-backup 1\ntime 1700000000000\nabsent b@h\nnode a@h 0.5.0\nfile membership 70 0000000a\n"
+            "file store/CURRENT 16 ffffffff\nfile sessions/store/CURRENT 16 0\nfile store/000004.log 0 0\n");
+}
+
 void add_hocon(Seeds& seeds) {
   seeds.add("hocon", "a { b = 1 c = [x@h, 15s, {d: null}] } # comment\na.c.3.e = \"\\u00e9\"\n");
   seeds.add("hocon", "a = ${b} {y = 2}\nb.x = ${?c} text\ninclude \"d = 1.5\"\ninclude required(\"self\")\n");
@@ -195,6 +201,7 @@ int main(int argc, char** argv) {
   meshmq::fuzz::add_sessions(seeds);
   meshmq::fuzz::add_front(seeds);
   meshmq::fuzz::add_scram(seeds);
+  meshmq::fuzz::add_backup_manifest(seeds);
   meshmq::fuzz::add_hocon(seeds);
   meshmq::fuzz::add_config(seeds);
   meshmq::fuzz::add_jwt(seeds);

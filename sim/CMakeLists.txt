@@ -87,6 +87,8 @@ meshmq_sim_test(hanging SEEDS 60 OPTIONS --hanging)
 meshmq_sim_test(parking SEEDS 100 OPTIONS --parking)
 meshmq_sim_test(openings SEEDS 20 OPTIONS --openings FIXED 90)
 meshmq_sim_test(deletions SEEDS 20 OPTIONS --deletions)
+meshmq_sim_test(backups SEEDS 100 OPTIONS --backups)
+meshmq_sim_failure(backups_without_hold "has lost message" --backups --without-hold --seeds 100)
 meshmq_sim_test(backends SEEDS 20 OPTIONS --backends)
 meshmq_sim_test(rights SEEDS 100 OPTIONS --rights)
 

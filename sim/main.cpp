@@ -16,6 +16,7 @@
 #include "sim/race.hpp"
 #include "sim/restarts.hpp"
 #include "sim/scenarios/backends.hpp"
+#include "sim/scenarios/backups.hpp"
 #include "sim/scenarios/deletions.hpp"
 #include "sim/scenarios/hanging.hpp"
 #include "sim/scenarios/openings.hpp"
@@ -38,6 +39,8 @@ struct Scenarios {
   bool hanging = false;
   bool parking = false;
   bool backends = false;
+  bool backups = false;
+  bool without_hold = false;
   bool rights = false;
   bool combined = false;
   meshmq::sim::PlanRequest plan;
@@ -62,6 +65,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.parking) return run_parking(seed, options.verbose);
   if (scenarios.rights) return run_rights(seed, options.verbose);
   if (scenarios.backends) return run_backends(seed, options.verbose);
+  if (scenarios.backups) return run_backups(seed, !scenarios.without_hold, options.verbose);
   if (scenarios.order) return Order(seed, options.verbose).run();
   if (scenarios.exclusive) return Exclusive(seed, options.verbose).run();
   return Simulation(seed, options).run();
@@ -102,6 +106,11 @@ void add_other_modes(CLI::App& app, Scenarios& scenarios) {
   app.add_flag("--order", scenarios.order, "sessions hurry from node to node, and nothing goes wrong");
   app.add_flag("--openings", scenarios.openings, "clients come to nodes as soon as they are open");
   app.add_flag("--deletions", scenarios.deletions, "rows are deleted, and old disks come back");
+  CLI::Option* backups =
+      app.add_flag("--backups", scenarios.backups, "a cluster is backed up, destroyed and restored");
+  app.add_flag("--without-hold", scenarios.without_hold,
+               "take the checkpoints independently, to see that the check finds a loss")
+      ->needs(backups);
   app.add_flag("--hanging", scenarios.hanging, "a node stands still while clients subscribe elsewhere");
   app.add_flag("--parking", scenarios.parking, "some keys of a queue and a sink are stuck");
   app.add_flag("--rights", scenarios.rights, "rights are withdrawn and restored while sessions move");
