@@ -199,6 +199,7 @@ export interface components {
         Checkup: {
             checked: string[];
             findings: components["schemas"]["Finding"][];
+            last_backup_age?: number;
         };
         Client: {
             node: string;
@@ -307,6 +308,13 @@ export interface components {
             };
             notes: string[];
             remarks: string[];
+            changes: components["schemas"]["DataImportChange"][];
+        };
+        DataImportChange: {
+            action: string;
+            section: string;
+            count: number;
+            names: string[];
         };
         DelayedMessage: {
             id: string;
@@ -431,6 +439,8 @@ export interface components {
         FileName: {
             filename: string;
             env?: unknown;
+            dry_run?: boolean;
+            add_only?: boolean;
         };
         Finding: {
             id: string;

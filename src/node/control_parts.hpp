@@ -13,6 +13,8 @@
 #include "node/access/access_reviews.hpp"
 #include "node/access/admissions.hpp"
 #include "node/access/join_conflicts.hpp"
+#include "node/backup/last_backup.hpp"
+#include "node/backup/write_hold.hpp"
 #include "node/calls/peer_calls.hpp"
 #include "node/calls/worker_queries.hpp"
 #include "node/cluster_leave.hpp"
@@ -78,7 +80,7 @@ struct ControlParts {
                     reviews, settings, watches, sessions, subscribes, flush_barriers, calls, queries, wills,
                     evacuation, discovery, disk, quarantine, submissions, messages, operator_writes, quotas,
                     evictions, peer_alarms, upkeep, succession, group_drain, leave, disk_fence, pause, queues,
-                    join_conflicts, stored_wills, invariants);
+                    join_conflicts, stored_wills, write_hold, invariants);
   }
 
   ManagedParts managed() {
@@ -96,6 +98,8 @@ struct ControlParts {
   StoredWills::Node for_stored_wills();
   /// Sets the callbacks between the parts that recover from faults.
   void connect_recovery();
+  /// Why this node cannot take part in a backup; empty if it can.
+  std::string backup_obstacle() const;
 
   Config config;
   ControlPorts& ports;
@@ -143,6 +147,9 @@ struct ControlParts {
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
   SessionReplication copies;
   DiskFence disk_fence{config, ports, cluster, journal, copies, log};
+  backup::WriteHold write_hold{
+      {cluster, copies, store, journal.writer(), [this] { return backup_obstacle(); }}};
+  backup::LastBackup last_backup{tables, writer};
   SurplusLimit surplus_limit;
   StoreLimit store_limit{config, ports, cluster, journal, surplus_limit};
   StoppedMembers stopped;

@@ -86,6 +86,8 @@ class SessionReplication final : public ControlPart {
   /// Whether that node has reported a working disk.
   bool has_room(const std::string& node) const { return replica_reports_.has_room(node); }
   void list_tasks(std::vector<RecoveryTask>& tasks) const;
+  /// As the workers know it; nothing on a node without a journal.
+  const std::optional<SessionPlacement>& last_placement() const { return told_; }
   const ReplicationStreams& streams() const { return streams_; }
   std::uint64_t promoted_sessions() const { return promotion_.promoted_sessions(); }
   /// The first invariant that is violated, as a literal; empty: none.
