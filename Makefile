@@ -93,6 +93,7 @@ rolling-upgrade-test: test-deps build
 	  python3 tests/e2e/upgrades/test_upgrade_doctor.py && python3 tests/e2e/upgrades/test_upgrade_binding.py && \
 	  python3 tests/e2e/upgrades/test_upgrade.py && python3 tests/e2e/upgrades/test_upgrade_sinks.py && \
 	  python3 tests/e2e/upgrades/test_upgrade_buffers.py && python3 tests/e2e/upgrades/test_upgrade_suspension.py && \
+	  python3 tests/e2e/upgrades/test_upgrade_streams.py && \
 	  python3 tests/e2e/upgrades/test_upgrade_queues.py && python3 tests/e2e/upgrades/test_upgrade_policy.py
 
 released-tests: test-deps

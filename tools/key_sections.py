@@ -15,6 +15,7 @@ SECTIONS = {
     "bridge.": "MQTT bridges",
     "exhook.": "Hook servers",
     "mq.": "Work queues",
+    "mq.max_stream_count": "Streams",
     "broker.sys_": "Monitoring and alarms",
     "trace.": "Traces and topic metrics",
     "audit.": "Audit log",

@@ -233,6 +233,15 @@ export const zhSettings: Record<string, string> = {
   "Topic filter that every client is subscribed to automatically; %c is the client ID, %u the username":
     "为每个客户端自动订阅的主题过滤器；%c 为客户端 ID，%u 为用户名",
   "Maximum number of declared queues in the cluster": "集群中可声明的队列数上限",
+  "Maximum number of streams in the cluster": "集群中的消息流数量上限",
+  "Declares a stream that keeps the recent messages that match this filter. Removing the key does not delete the stream":
+    "声明一个消息流，保存与此过滤器匹配的近期消息。移除此配置项不会删除消息流",
+  "Age at which this stream drops a message, or infinity; 7d if unset":
+    "此消息流保留消息的时长，或 infinity；默认为 7d",
+  "Number of messages above which this stream drops its oldest; infinity if unset":
+    "消息数超过此值时，此消息流丢弃最早的消息；默认为 infinity",
+  "Size above which this stream drops its oldest messages, or infinity; 256MB if unset":
+    "大小超过此值时，此消息流丢弃最早的消息，或 infinity；默认为 256MB",
   "How often a queue's message may return after a clean disconnect before that counts as a failed delivery":
     "队列消息因正常断开而退回多少次后开始计为投递失败",
   "Overrides mq.clean_returns for this queue": "为此队列覆盖 mq.clean_returns",

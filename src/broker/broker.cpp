@@ -11,6 +11,7 @@
 #include "broker/explaining.hpp"
 #include "broker/lanes.hpp"
 #include "broker/queues/queues.hpp"
+#include "broker/streams/streams.hpp"
 #include "broker/transfer/session_transfer.hpp"
 #include "broker/unused_zones.hpp"
 
@@ -47,6 +48,7 @@ struct Broker::Parts {
   Receiving receiving{
       world,
       {connecting, authenticating, authorizing, publishing, acknowledging, subscribing, closing, throttling}};
+  Streams streams{world, closing, authorizing};
 };
 
 Broker::Broker(const Config& config, WorkerIndex self, Output& output, const NodePorts& node, Logger log,
@@ -143,6 +145,9 @@ Lanes& Broker::lanes() {
 Queues& Broker::queues() {
   return parts_->queues;
 }
+Streams& Broker::streams() {
+  return parts_->streams;
+}
 Observation& Broker::observation() {
   return parts_->world.observation;
 }
@@ -196,6 +201,7 @@ void Broker::work(Now now) {
   if (parts_->world.paced.has_work()) parts_->world.paced.run_slice(now);
   if (!parts_->world.jobs.idle()) parts_->world.jobs.run_slice(now);
   if (parts_->world.queues) parts_->queues.work(now);
+  if (parts_->world.streams) parts_->streams.work(now);
   if (parts_->world.observation.events.has_outputs()) parts_->publishing.emit_events(now);
 }
 
@@ -203,7 +209,8 @@ bool Broker::has_work() const {
   if (!parts_->world.jobs.idle()) return true;
   return parts_->world.paced.has_work() || parts_->world.delivery.overload().any() ||
          parts_->world.journal.has_due_waiters() || parts_->world.observation.events.has_outputs() ||
-         (parts_->world.queues && parts_->queues.has_work());
+         (parts_->world.queues && parts_->queues.has_work()) ||
+         (parts_->world.streams && parts_->streams.has_work());
 }
 
 void Broker::tick(Now now) {
@@ -223,6 +230,7 @@ void Broker::tick(Now now) {
   parts_->transfer.tick(now);
   if (parts_->world.queues) parts_->queues.tick(now);
   parts_->queues.backlogs().tick(now);
+  if (parts_->world.streams) parts_->streams.tick(now);
   parts_->world.journal.tick(now);
   parts_->world.observation.tick(now);
 }
@@ -242,6 +250,7 @@ void Broker::set_memory_use(MemoryUse use) {
   world.allowance = allowance(use);
   world.delivery.limit_queues(world.allowance.queued_bytes);
   world.journal.set_low_memory(use != MemoryUse::normal);
+  parts_->streams.readers().set_low_memory(use != MemoryUse::normal);
 }
 
 }  // namespace meshmq::broker

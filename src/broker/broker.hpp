@@ -41,6 +41,7 @@ class SessionJournal;
 class SessionLife;
 class SessionTransfer;
 class SharedDispatch;
+class Streams;
 class Subscribing;
 class Throttling;
 
@@ -90,6 +91,7 @@ class Broker {
   Clients& clients();           ///< client lists and operator actions
   Lanes& lanes();               ///< the backlogs of sinks and queues
   Queues& queues();             ///< declared queues and their consumers
+  Streams& streams();           ///< declared streams and their readers
   Observation& observation();   ///< traces, topic metrics, latencies
   Explaining explaining();      ///< whether and why a message would reach a client
   PacedJobs& jobs();            ///< long work on sessions

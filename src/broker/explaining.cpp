@@ -74,6 +74,7 @@ std::vector<ExplainStep> Explaining::delivery(const ExplainQuestion& question, N
   if (session == nullptr) return {};
   say_session(*session, now);
   const Matched matched = match(*session, question);
+  if (matched.filters.empty() && say_stream(*session, question.topic)) return std::move(steps_);
   if (!say_subscriptions(*session, question, matched)) return std::move(steps_);
   if (!passes_filter(*session, question.topic, now)) return std::move(steps_);
   if (!matched.direct) say_groups(matched);
@@ -85,6 +86,18 @@ std::vector<ExplainStep> Explaining::delivery(const ExplainQuestion& question, N
                   session->zone->upgrade_qos ? " (zone.*.upgrade_qos)" : ""));
   say_way_out(*session, question.topic, granted);
   return std::move(steps_);
+}
+
+/// False: the client reads the topic from no stream.
+bool Explaining::say_stream(const Session& session, std::string_view topic) {
+  if (!world_.streams || !session.online) return false;
+  const auto reading = world_.stream_readers->reading(*world_.channels.find(session.conn), topic);
+  if (!reading) return false;
+  add("reader", true, fmt::format("'{}' reads it from its stream", reading->subscription));
+  if (!reading->is_allowed)
+    add("access", false,
+        fmt::format("it may not subscribe to or receive '{}' itself, and a stream checks each topic", topic));
+  return true;
 }
 
 void Explaining::say_session(const Session& session, Now now) {

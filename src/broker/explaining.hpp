@@ -35,6 +35,7 @@ class Explaining {
   void add(std::string_view step, bool ok, std::string text);
   Matched match(Session& session, const ExplainQuestion& question) const;
   void say_session(const Session& session, Now now);
+  bool say_stream(const Session& session, std::string_view topic);
   bool say_subscriptions(Session& session, const ExplainQuestion& question, const Matched& matched);
   std::string why_unsubscribed(const Session& session, const ExplainQuestion& question) const;
   bool passes_filter(Session& session, std::string_view topic, Now now);

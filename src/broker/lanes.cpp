@@ -17,7 +17,8 @@ const Config& Lanes::zone(bool down) {
 }
 
 bool Lanes::in_use() const {
-  return in_use_ || (world_.queues && !world_.queues->empty());
+  return in_use_ || (world_.queues && !world_.queues->empty()) ||
+         (world_.streams && !world_.streams->all().empty());
 }
 
 void Lanes::open(const std::string& lane, Now now) {
@@ -62,6 +63,8 @@ void Lanes::create(const std::string& lane, SessionToken token, Now now) {
   // The filter comes first, so that the route of the lane's name implies it.
   if (queue != nullptr && !queue->holds_dead_letters)
     filters.insert(filters.begin(), {queue->filter, true, false});
+  if (const DeclaredStream* stream = world_.streams ? world_.streams->of_lane(lane) : nullptr)
+    filters.insert(filters.begin(), {stream->filter, true, false});
   for (const SubscribeFilter& one : filters)
     (void)world_.subscriptions.subscribe(session, one.filter, options, routed);
   world_.subscriptions.find(lane)->route_known(routed);
@@ -86,8 +89,8 @@ void Lanes::abandon_new(Now now) {
 }
 
 std::vector<std::string> Lanes::names() {
-  // The lanes of queues sort before those of sinks.
-  static_assert(queue_lane_prefix < lane_prefix);
+  // The lanes of queues and streams sort before those of sinks.
+  static_assert(queue_lane_prefix < lane_prefix && stream_lane_prefix < lane_prefix);
   const auto& all = world_.sessions.lanes();
   return {all.lower_bound(lane_prefix), all.end()};
 }

@@ -42,7 +42,7 @@ class Lanes {
   Lanes(World& world, SessionLife& life, ArrivalBuffer& arrivals)
       : world_(world), life_(life), arrivals_(arrivals) {}
 
-  /// Whether the cluster has a sink or a queue. Lanes are durable even if no zone is.
+  /// Whether the cluster has a sink, a queue or a stream. Lanes are durable even if no zone is.
   bool in_use() const;
   void set_in_use(bool used) { in_use_ = used; }
   void set_ordering(OrderingKey (*key_of)(const mqtt::Message&)) { key_of_ = key_of; }

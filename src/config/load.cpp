@@ -17,6 +17,7 @@
 #include "config/secret_findings.hpp"
 #include "config/source/nearest.hpp"
 #include "config/source/source.hpp"
+#include "config/stream_settings.hpp"
 #include "topic/placeholders.hpp"
 
 namespace meshmq::config {
@@ -92,6 +93,7 @@ class Loader {
     make_modules();
     make_rules();
     read_queues(settings_, result_.config, [this](const auto& key, auto what) { error_at(key, what); });
+    read_streams(settings_, result_.config, [this](const auto& key, auto what) { error_at(key, what); });
     read_api_server(environment);
     take_users();
     check_others();

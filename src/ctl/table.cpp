@@ -36,6 +36,8 @@ constexpr TableLayout table_layouts[] = {
     {"resources", "list", "id,type,description", false},
     {"sinks", "list", "id,type,state,backlog,oldest_age_ms,dead_letters,written,last_error", false},
     {"queues", "list", "name,topic_filter,stats.messages,stats.inflight,stats.consumers,stats.full", false},
+    {"streams", "list", "name,topic_filter,data_retention_period,stats.messages,stats.bytes,stats.readers",
+     false},
     {"conf"},
     {"subscriptions"},
     {"listeners"},

@@ -35,6 +35,7 @@ void ClusterLeave::tick(Now now) {
     if (sink_backlog(now) != 0) return refuse("the backlogs of sinks");
     if (std::ranges::any_of(node_.moves.client_ids(), broker::is_queue_lane))
       return refuse("declared queues");
+    if (std::ranges::any_of(node_.moves.client_ids(), broker::is_stream_lane)) return refuse("streams");
     lanes_.reset();
     deadline_ = now.mono + node_.config.handover_wait;
   }
@@ -84,6 +85,8 @@ std::string ClusterLeave::describe_remains(Now now) const {
     text += fmt::format("{} records for sinks remain on this node.\n", records);
   if (std::ranges::any_of(node_.moves.client_ids(), broker::is_queue_lane))
     text += "The messages of the queues that this node serves remain on it.\n";
+  if (std::ranges::any_of(node_.moves.client_ids(), broker::is_stream_lane))
+    text += "The messages of the streams that this node serves remain on it.\n";
   const bool handed_over =
       node_.config.handover_wait != Duration(0) && !node_.succession.candidates().empty();
   if (!handed_over && !node_.cluster.everybody_runs())

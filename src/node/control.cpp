@@ -154,7 +154,7 @@ bool Control::stopped() const {
 bool Control::ready() const {
   // A node without a majority completes its start, and refuses its clients.
   if (paused()) return parts_->opening.has_waited() && parts_->pause.is_stalled();
-  return parts_->opening.ready() && !parts_->queues.delays_start();
+  return parts_->opening.ready() && !parts_->queues.delays_start() && !parts_->streams.delays_start();
 }
 bool Control::paused() const {
   return parts_->pause.paused();
@@ -168,6 +168,7 @@ std::string Control::not_ready_reason() const {
   if (parts_->disk_fence.refuses_clients()) return "a disk write is stalled";
   if (paused() && parts_->opening.has_waited()) return parts_->pause.reason();
   if (parts_->opening.ready() && parts_->queues.delays_start()) return "queues are being created";
+  if (parts_->opening.ready() && parts_->streams.delays_start()) return "streams are being created";
   return parts_->opening.not_ready_reason();
 }
 void Control::set_copy_of(std::string original) {
@@ -179,6 +180,8 @@ bool Control::is_copy() const {
 void Control::refuse_older_nodes(std::function<std::string()> reason) {
   parts_->cluster.check_joining_nodes([this, why = std::move(reason)](std::uint64_t features) {
     std::string objection = (features & cluster::wire::feature_free_space) == 0 ? why() : std::string();
+    if ((features & cluster::wire::feature_streams) == 0 && !streams().catalog().all().empty())
+      objection = "the cluster has streams, which that version does not support";
     if (objection.empty()) parts_->dynsec.node_is_joining();
     return objection;
   });

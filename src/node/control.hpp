@@ -114,6 +114,7 @@ class Control {
   Evacuation& evacuation() { return managed_.evacuation; }
   Integration& integration() { return managed_.integration; }
   QueueControl& queues() { return managed_.queues; }
+  StreamControl& streams() { return managed_.streams; }
   Jobs& jobs() { return managed_.jobs; }
   const RouteListing& listing() const { return managed_.listing; }
   RetainedAndDelayed& messages() { return managed_.messages; }

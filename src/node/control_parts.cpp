@@ -49,8 +49,12 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       surplus_limit(
           config,
           [this] {
-            return SurplusLimit::Usage{journal.message_bytes(), journal.disk().free_bytes(), memory.mark(),
-                                       journal.repeated_bytes()};
+            // Streams give way by themselves, and must not cost a session its messages.
+            const std::uint64_t queued =
+                journal.message_bytes() -
+                std::min<std::uint64_t>(streams.stored_bytes(), journal.message_bytes());
+            return SurplusLimit::Usage{queued, journal.disk().free_bytes(), memory.mark(),
+                                       std::min<std::uint64_t>(journal.repeated_bytes(), queued)};
           },
           [this](TrimSurplus request) { tell_workers(ports, config.workers, request); }),
       restoring(config, ports, cluster, durable, sessions.shutdown_snapshots(), journal, copies, quarantine,

@@ -47,6 +47,7 @@
 #include "node/sessions/sessions.hpp"
 #include "node/sessions/store/journal_store.hpp"
 #include "node/sessions/store/store_limit.hpp"
+#include "node/streams/stream_control.hpp"
 #include "node/subscribe_control.hpp"
 #include "node/tables/disk_watch.hpp"
 #include "node/tables/durable_tables.hpp"
@@ -74,14 +75,16 @@ struct ControlParts {
                     store_limit, integration, opening, access, dynsec, admissions, reviews, settings, watches,
                     sessions, subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep, succession, leave, disk_fence, pause, queues, join_conflicts, invariants);
+                    upkeep, succession, leave, disk_fence, pause, queues, streams, join_conflicts,
+                    invariants);
   }
 
   ManagedParts managed() {
     return {access,      alarms,   calls,           evacuation,
             listing,     messages, operator_writes, settings,
             submissions, watches,  profiles,        integration.managed(),
-            jobs,        queues,   dynsec,          reviews};
+            jobs,        queues,   dynsec,          reviews,
+            streams};
   }
   ControlStats stats() const;
   std::string_view check() const;
@@ -144,6 +147,7 @@ struct ControlParts {
   Upkeep upkeep;
   IntegrationPart integration;
   QueueControl queues{lane_context(), [this](std::string_view lane) { return listing.has_route(lane); }};
+  StreamControl streams{lane_context(), [this](std::string_view lane) { return listing.has_route(lane); }};
   AccessReviews reviews{access, ports, [this] { return opening.ready(); }, log};
   Succession succession{config, ports, cluster};
   ClusterLeave leave{

@@ -19,6 +19,7 @@ class AccessReviews;
 class DynamicSecurity;
 class Integration;
 class QueueControl;
+class StreamControl;
 
 struct ManagedParts {
   AccessAdmin& access;
@@ -37,6 +38,7 @@ struct ManagedParts {
   QueueControl& queues;
   DynamicSecurity& dynsec;
   AccessReviews& reviews;
+  StreamControl& streams;
 };
 
 }  // namespace meshmq::node

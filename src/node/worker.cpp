@@ -119,12 +119,13 @@ void Worker::handle(ToWorker message, Now now) {
   // Sessions that are being saved take no more messages. The request stays unanswered, as frames do.
   if (p.sessions.frozen() &&
       (holds_alternative<PublishRequest>(message) || holds_alternative<ProcessesChanged>(message) ||
-       holds_alternative<ToWorkerIntegration>(message) || holds_alternative<ToWorkerQueues>(message)))
+       holds_alternative<ToWorkerIntegration>(message) || holds_alternative<ToWorkerQueues>(message) ||
+       holds_alternative<ToWorkerStreams>(message)))
     return;
   message.visit([&](auto& m) {
     hand_out(m, now,
              std::tie(p, p.routing, p.access, p.sessions, p.preparation, p.exclusive, p.quotas, p.reports,
-                      p.integration, p.routing.queues()));
+                      p.integration, p.routing.queues(), p.routing.streams()));
   });
 }
 
@@ -199,6 +200,7 @@ void Worker::tick(Now now) {
   parts_->broker.tick(now);
   parts_->integration.tick(now);
   parts_->routing.queues().tick(now);
+  parts_->routing.streams().tick(now);
   if (now.mono < parts_->next_check) return;
   parts_->next_check = now.mono + InvariantWatch::interval;
   if (const std::string_view what = check(); !what.empty())

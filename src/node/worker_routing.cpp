@@ -184,6 +184,9 @@ bool WorkerRouting::handle_control_message(const Envelope& envelope) {
     case ControlKind::lease:
       queues_.receive(envelope, now_);
       break;
+    case ControlKind::stream:
+      streams_.receive(envelope, now_);
+      break;
     case ControlKind::stranded_signal:
       handle_stranded_signal(control.payload());
       break;
@@ -261,6 +264,9 @@ bool WorkerRouting::distribute_control_message(const Envelope& envelope) {
     case ControlKind::lease:
       // A node without a slot yet could not be answered.
       if (envelope.message->origin() != 0) queues_.receive(envelope, now_);
+      break;
+    case ControlKind::stream:
+      if (envelope.message->origin() != 0) streams_.receive(envelope, now_);
       break;
     case ControlKind::handover:
       inherit_hints(*envelope.message);

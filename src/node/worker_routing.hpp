@@ -19,6 +19,7 @@
 #include "node/queues/worker_queues.hpp"
 #include "node/sessions/departure/hint_handover.hpp"
 #include "node/shared/shared_routing.hpp"
+#include "node/streams/worker_streams.hpp"
 #include "node/wills/refuted_wills.hpp"
 
 namespace meshmq::node {
@@ -91,6 +92,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   ForwardLinks& links() { return links_; }
   const HintReplay& hint_replay() const { return hint_replay_; }
   WorkerQueues& queues() { return queues_; }
+  WorkerStreams& streams() { return streams_; }
   /// Adds what routing and forwarding have discarded.
   void count_discards(broker::Metrics& metrics) const;
 
@@ -157,6 +159,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   WorkerAcks worker_acks_{worker_, [this](WorkerAcks::Sender sender) { committed(sender); }};
   SharedRouting shared_;
   WorkerQueues queues_{worker_, routes_, [this](Slot slot, const Envelope& signals) { tell(slot, signals); }};
+  WorkerStreams streams_{worker_, queues_, [this](Slot slot, const Envelope& signal) { tell(slot, signal); }};
   HintHandover handover_{worker_, links_, handoff_, shared_.hints()};
   Now now_;
   cluster::RouteMatch match_;      ///< scratch

@@ -79,6 +79,7 @@ std::span<const Command> doctor_commands();
 std::span<const Command> bundle_commands();
 std::span<const Command> delayed_commands();
 std::span<const Command> queue_commands();
+std::span<const Command> stream_commands();
 std::span<const Command> conf_commands();
 std::span<const Command> data_commands();
 std::span<const Command> bridge_commands();

@@ -15,11 +15,11 @@ namespace meshmq::admin {
 namespace {
 
 constexpr auto groups = {
-    broker_commands,  cluster_commands, client_commands, route_commands,    listener_commands,
-    access_commands,  auth_commands,    user_commands,   account_commands,  alarm_commands,
-    delayed_commands, conf_commands,    data_commands,   log_commands,      trace_commands,
-    watch_commands,   module_commands,  rule_commands,   resource_commands, bridge_commands,
-    exhook_commands,  queue_commands,   relay_commands,  doctor_commands,   bundle_commands};
+    broker_commands,   cluster_commands, client_commands,  route_commands, listener_commands, access_commands,
+    auth_commands,     user_commands,    account_commands, alarm_commands, delayed_commands,  conf_commands,
+    data_commands,     log_commands,     trace_commands,   watch_commands, module_commands,   rule_commands,
+    resource_commands, bridge_commands,  exhook_commands,  queue_commands, stream_commands,   relay_commands,
+    doctor_commands,   bundle_commands};
 
 const Command* find(std::string_view name) {
   for (const auto group : groups) {

@@ -11,6 +11,7 @@
 #include "admin/context/row.hpp"
 #include "admin/queues/operations.hpp"
 #include "admin/rules/explain_rules.hpp"
+#include "admin/streams/operations.hpp"
 #include "json/json.hpp"
 #include "node/access/access_admin.hpp"
 
@@ -135,11 +136,14 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   }
 
   void stored(const Steps& steps, std::size_t queues) {
+    const Steps streams = explain_streams(context_, topic_);
+    add(request_.from, streams);
     add(request_.from, steps);
     if (request_.client_id.empty()) {
       const auto rules = std::ranges::count(steps, "rule", &broker::ExplainStep::step);
       explanation_.verdict = fmt::format("{} rules read this topic", rules);
       if (queues != 0) explanation_.verdict += fmt::format(", and {} queues store it", queues);
+      if (!streams.empty()) explanation_.verdict += fmt::format(", and {} streams store it", streams.size());
       return finish();
     }
     run_on_every_node(context_,
@@ -180,7 +184,8 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
     if (!way) return done_(tl::unexpected<Error>(way.error()));
     // The client's own node knows best why no route leads to it.
     const bool subscribed = std::all_of(delivery_.begin(), delivery_.end(), [](const auto& step) {
-      return step.ok || step.step != "subscription";
+      // The reader of a stream needs no route.
+      return step.step != "reader" && (step.ok || step.step != "subscription");
     });
     if (subscribed && !add(request_.from, *way)) return finish();
     if (!add(home_, delivery_)) return finish();

@@ -222,6 +222,7 @@ std::string setting_group(std::string_view key) {
                                                            {"action.", 1},
                                                            {"rule.", 1},
                                                            {"queue.", 1},
+                                                           {"stream.", 1},
                                                            {"module.subscription.", 1},
                                                            {"dashboard.listener.", 1},
                                                            {"management.listener.", 1}};

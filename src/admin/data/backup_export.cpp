@@ -14,6 +14,7 @@
 #include "admin/data/backup.hpp"
 #include "admin/data/queue_data.hpp"
 #include "admin/data/rule_data.hpp"
+#include "admin/data/stream_data.hpp"
 #include "admin/dynsec/file.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/dynsec/dynamic_security.hpp"
@@ -211,6 +212,8 @@ Cursor<ExportText> export_document(Context& context, Now now) {
   layout.member("shared_actions", export_definitions(context, rule::DefinitionKind::action));
   layout.member("rules", export_definitions(context, rule::DefinitionKind::rule));
   layout.member("queues", export_queues(context));
+  if (const auto streams = export_streams(context); !streams.empty())
+    layout.member("streams", Json::array(streams));
   layout.member("settings", settings(context));
   return layout.finish();
 }

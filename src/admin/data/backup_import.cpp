@@ -14,6 +14,7 @@
 #include "admin/data/queue_data.hpp"
 #include "admin/data/retained_import.hpp"
 #include "admin/data/rule_data.hpp"
+#include "admin/data/stream_data.hpp"
 #include "admin/dynsec/file.hpp"
 #include "admin/operations/acl.hpp"
 #include "admin/operations/api_keys.hpp"
@@ -51,6 +52,7 @@ class Import final : public RowImport {
   void write(const std::string& section, const ParsedRow& row, Now now) override {
     now_ = now;
     if (section == "queues") return import_queues(context_, boost::json::array(1, row.value), now, report_);
+    if (section == "streams") return import_stream(context_, row.value, now, report_);
     if (const auto it = definitions_.find(section); it != definitions_.end())
       return it->value().get_array().push_back(row.value);
     passed_over_ = false;

@@ -8,9 +8,10 @@ namespace meshmq::admin {
 
 /// In the order of their import. Restrictions come before users, because clients connect meanwhile.
 inline constexpr const char* import_sections[] = {
-    "blacklist",  "apps",      "users",          "viewer_apps",   "viewer_users",  "publisher_apps",
-    "acl_mnesia", "acl_lists", "auth_mnesia",    "auth_clientid", "auth_username", "auth_scram",
-    "retained",   "resources", "shared_actions", "rules",         "queues",        "dynsec"};
+    "blacklist",      "apps",       "users",     "viewer_apps", "viewer_users",
+    "publisher_apps", "acl_mnesia", "acl_lists", "auth_mnesia", "auth_clientid",
+    "auth_username",  "auth_scram", "retained",  "resources",   "shared_actions",
+    "rules",          "queues",     "dynsec",    "streams"};
 /// An import only reports their rows as skipped.
 inline constexpr const char* unsupported_sections[] = {"schemas", "modules", "configs", "confs"};
 /// `filename` belongs to the object around an uploaded export, `defaultACLAccess` to a file of mosquitto.

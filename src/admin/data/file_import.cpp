@@ -106,7 +106,7 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
       rows_->write(section_, row, now);
       // Declaring a queue also opens two lanes, so a slice takes only a few.
       constexpr std::size_t queue_cost_bytes = 32 * 1024;
-      return section_ == "queues" ? row.bytes + queue_cost_bytes : row.bytes;
+      return section_ == "queues" || section_ == "streams" ? row.bytes + queue_cost_bytes : row.bytes;
     };
     run_writes(context_, import_job, writing_each(cursor_over(std::move(rows)), write),
                [self = shared_from_this()] { self->next_piece(); });

@@ -15,6 +15,7 @@
 #include "base/random.hpp"
 #include "node/dynsec/dynamic_security.hpp"
 #include "node/queues/queue_control.hpp"
+#include "node/streams/stream_control.hpp"
 
 namespace meshmq::admin {
 namespace {
@@ -103,6 +104,9 @@ class BackedUpNode final : public testing::ContextTest {
     for (const auto& [id, queue] : control_->queues().catalog().all()) {
       for (const auto& [field, value] : broker::fields_of(queue)) all.push_back(field + value);
     }
+    for (const auto& [id, stream] : control_->streams().catalog().all()) {
+      for (const auto& [field, value] : broker::stream_fields_of(stream)) all.push_back(field + value);
+    }
     for (const auto& [key, value] : control_->shared_settings().all()) all.push_back(key + value);
     return all;
   }
@@ -186,6 +190,7 @@ class BackedUpNode final : public testing::ContextTest {
                                         span(),
                                         below(3)};
     EXPECT_TRUE(control_->queues().declarations().create(broker::fields_of(queue), now_));
+    EXPECT_TRUE(control_->streams().declarations().create(broker::stream_fields_of(queue), now_));
     control_->shared_settings().put(fmt::format("mqtt.client_attrs_init.{}.expression", number),
                                     fmt::format("concat([clientid, \"{}\"])", past()), {}, now_);
   }
@@ -220,7 +225,7 @@ class BackedUpNode final : public testing::ContextTest {
 
 // Not exported: delayed messages, traces, topic metrics, login tokens, keys of mock salts, pins,
 // the tokens and keys of single sign-on, and Sparkplug births.
-static_assert(cluster::shared_tables.size() == 15 + 9, "add the new table to the export and to BackedUpNode");
+static_assert(cluster::shared_tables.size() == 16 + 9, "add the new table to the export and to BackedUpNode");
 
 TEST(BackupRoundTrip, EveryTableComesBackEqual) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {

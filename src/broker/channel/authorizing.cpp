@@ -1,6 +1,7 @@
 #include "broker/channel/authorizing.hpp"
 
 #include <algorithm>
+#include <list>
 #include <utility>
 
 #include "broker/channel/passes.hpp"
@@ -99,7 +100,15 @@ bool Authorizing::holds_back(Channel& channel, std::span<const mqtt::Subscriptio
 bool Authorizing::awaits_filters(Channel& channel, std::span<const mqtt::Subscription> subscriptions,
                                  Now now) {
   std::vector<Use> filters;
+  std::list<std::string> of_streams;
   for (const mqtt::Subscription& wanted : subscriptions) {
+    if (const auto subjects = world_.streams
+                                  ? world_.stream_readers->acl_subjects(*channel.session, wanted.filter)
+                                  : std::nullopt) {
+      for (const std::string& one : *subjects)
+        filters.emplace_back(of_streams.emplace_back(one), AclFlags{wanted.qos});
+      continue;
+    }
     const auto shared = topic::parse_shared(wanted.filter);
     filters.emplace_back(
         shared ? acl_filter_of(*shared, world_.queues.get(), channel.session->mountpoint()) : wanted.filter,
@@ -241,6 +250,7 @@ void Authorizing::ask_for_rights(Channel& channel) {
   if (world_.checks->follows_rights(*channel.session) && (asks_per_topic(channel) || cached_auth.outdated))
     std::ranges::move(acl_filters_of(*channel.session, channel.session->mountpoint()),
                       std::back_inserter(topics));
+  if (world_.streams) world_.stream_readers->add_acl_subjects(channel, topics);
   ask(channel, cached_auth.forgotten.value_or(AdmissionPurpose::rules), std::move(topics));
 }
 

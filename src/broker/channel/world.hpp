@@ -18,6 +18,7 @@
 #include "broker/channel/consumer_events.hpp"
 #include "broker/channel/paced_jobs.hpp"
 #include "broker/channel/packet_sender.hpp"
+#include "broker/channel/stream_subscriptions.hpp"
 #include "broker/channel/timer_wheel.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/metrics.hpp"
@@ -27,6 +28,7 @@
 #include "broker/contract/queues/queue_catalog.hpp"
 #include "broker/contract/settings/flapping.hpp"
 #include "broker/contract/settings/memory_use.hpp"
+#include "broker/contract/streams/stream_catalog.hpp"
 #include "broker/contract/zone_history.hpp"
 #include "broker/delivery/delivery.hpp"
 #include "broker/delivery/dispatcher.hpp"
@@ -94,6 +96,9 @@ struct World {
   /// Both are null until the first queue is declared.
   QueueCatalogPtr queues;
   ConsumerEvents* consumers = nullptr;
+  /// Both are null until the first stream is declared.
+  StreamCatalogPtr streams;
+  StreamSubscriptions* stream_readers = nullptr;
   SessionChecks* checks = nullptr;  ///< set by its constructor
   /// The node has its whole policy, and no ACL backend. Offline sessions can be judged only then.
   bool local_rules_suffice = false;

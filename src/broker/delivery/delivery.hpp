@@ -24,6 +24,13 @@
 
 namespace meshmq::broker {
 
+/// Stores the messages that the lane of a stream accepts.
+class StreamAppender {
+ public:
+  virtual ~StreamAppender() = default;
+  virtual void append(Session& lane, Outgoing outgoing, Now now) = 0;
+};
+
 /// The sending half of a session.
 ///
 ///   QoS 0:     connected, send buffer has room, no QoS 0 queued   -> sent
@@ -130,6 +137,10 @@ class Delivery {
   /// Sends a message of a declared queue; only if can_lease(). Returns its packet id, 0 at QoS 0, or nothing
   /// if the client cannot or may not receive it.
   std::optional<mqtt::PacketId> send_leased(Session& session, Outgoing outgoing, Now now);
+  /// Sends a message of a stream; only if can_lease().
+  void send_replayed(Session& session, Outgoing outgoing, Now now) {
+    send_fresh(session, std::move(outgoing), now);
+  }
 
   /// Limits every queue in memory, in addition to the limits of its zone.
   void limit_queues(std::size_t bytes) { queue_bytes_max_ = bytes; }
@@ -141,6 +152,7 @@ class Delivery {
   const RunningProcesses& running() const { return running_; }
   /// Set once, before any session moves.
   void set_diversion(Diversion& diversion) { diversion_ = &diversion; }
+  void set_stream_appender(StreamAppender& appender) { stream_appender_ = &appender; }
 
   /// Sends queued messages, as far as the inflight window and the connection allow.
   void pump(Session& session, Now now);
@@ -266,6 +278,7 @@ class Delivery {
   Overload overload_;
   Evictions evictions_;
   std::size_t queue_bytes_max_ = SIZE_MAX;
+  StreamAppender* stream_appender_ = nullptr;
 };
 
 }  // namespace meshmq::broker

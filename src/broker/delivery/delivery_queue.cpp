@@ -86,8 +86,12 @@ void Delivery::enqueue_offline(Session& session, Outgoing&& outgoing, Now now) {
     if (stream->page_size.reached_by(stream->growth.messages, stream->growth.bytes))
       overload_.feeds(*outgoing.message, now);
   }
+  if (session.kind == SessionKind::lane) {
+    if (session.journal && is_stream_lane(session.client_id))
+      return stream_appender_->append(session, std::move(outgoing), now);
+    sessions_.note_fed(session);
+  }
   journal_.enqueue(session, std::move(outgoing), priority);
-  sessions_.note_fed(session);
   const bool spared = requeuing_ || (session.interrupted && now.mono < session.detached_at + reconnect_grace);
   if (zone.queue_messages_max != 0 && queue.size(priority) > zone.queue_messages_max)
     enforce_length(session, priority, spared, now);

@@ -17,7 +17,9 @@ void end_queue_stream(Session& session) {
 
 /// The consumer of a lane reads all the time, so what it is about to take stays in memory.
 PageSize front_of(const Session& session, const Paging& paging) {
-  return is_lane(session.client_id) ? paging.bulk : paging.front;
+  if (!is_lane(session.client_id)) return paging.front;
+  // A stream has no consumer.
+  return is_stream_lane(session.client_id) ? PageSize{} : paging.bulk;
 }
 
 /// For a page that was requested before memory became short. The client asks for the rest later.

@@ -62,11 +62,12 @@ struct JournalBatch {
   std::vector<MessageRow> released;  ///< messages, once for each reader that has finished
   RowNumber dedup_row = 0;           ///< among `rows`; the node erases it later
   std::size_t dedup_count = 0;
-  std::size_t message_bytes = 0;  ///< of the new messages
-  std::size_t spared = 0;         ///< messages that were acknowledged before they were written
-  std::size_t sessions = 0;       ///< durable ones of the worker
-  std::size_t delayed_reads = 0;  ///< pages that had to wait for memory or for other reads
-  bool deferrable = false;        ///< it may wait for node.store_commit_delay
+  std::size_t message_bytes = 0;              ///< of the new messages
+  std::vector<std::uint64_t> stream_bytes{};  ///< the size of each stream on the worker, with this batch
+  std::size_t spared = 0;                     ///< messages that were acknowledged before they were written
+  std::size_t sessions = 0;                   ///< durable ones of the worker
+  std::size_t delayed_reads = 0;              ///< pages that had to wait for memory or for other reads
+  bool deferrable = false;                    ///< it may wait for node.store_commit_delay
 };
 
 enum class PagePurpose : std::uint8_t {

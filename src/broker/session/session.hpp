@@ -65,7 +65,7 @@ struct PendingWill {
 /// Stored: see SessionAttributes.
 enum class SessionKind : std::uint8_t {
   client = 0,
-  lane = 1,  ///< the backlog of a sink or a queue
+  lane = 1,  ///< the backlog of a sink, a queue or a stream
 };
 
 inline constexpr std::uint32_t expiry_never = 0xFFFFFFFF;
@@ -160,6 +160,12 @@ struct Session {
   }
   /// Uses `congested`, which every delivery tests anyway.
   void pause_deliveries() { deliveries_paused = congested = online; }
+  StreamState* stream_state() const { return view ? view->stream.get() : nullptr; }
+  StreamState& ensure_stream_state() {
+    if (!view) view = std::make_unique<TopicView>();
+    if (!view->stream) view->stream = std::make_unique<StreamState>();
+    return *view->stream;
+  }
   /// Packets to its client wait for a commit.
   bool defers_packets() const { return journal && journal->awaited != 0; }
   bool has_waiting() const { return queue && !queue->empty(); }

@@ -30,7 +30,8 @@ enum class AttributeTag : std::uint8_t {
   outbox_ranges = 5,
   client_attributes = 9,
   access = 10,
-  suspended = 11
+  suspended = 11,
+  stream = 14
 };
 
 template <class Write>
@@ -92,6 +93,8 @@ void write_tagged_attributes(ByteWriter& out, const Session& session, const Move
     write_attribute(out, AttributeTag::outbox_ranges,
                     [&](ByteWriter& w) { session.arrival->offered.write(w); });
   if (session.has_access_state()) write_access_attributes(out, session);
+  if (const StreamState* stream = session.stream_state())
+    write_attribute(out, AttributeTag::stream, [&](ByteWriter& w) { stream->write(w); });
   if (move == nullptr) return;
   write_attribute(out, AttributeTag::move, [&](ByteWriter& w) {
     w.u64(static_cast<std::uint64_t>(move->exported_at));
@@ -131,6 +134,9 @@ bool read_attribute(AttributeTag tag, std::string_view value, SessionAttributes&
         const std::string_view filter = r.bytes16();
         attributes.suspended.emplace(filter, r.u32());
       }
+      break;
+    case AttributeTag::stream:
+      attributes.stream.emplace().read(r);
       break;
     case AttributeTag::move:
       attributes.move = MoveAttributes{r.time(), std::string(r.bytes32())};
@@ -193,6 +199,7 @@ void apply_attributes(const SessionAttributes& attributes, Session& session) {
   session.connections = connection.number;
   session.set_client_attributes(attributes.client_attributes);
   apply_access_attributes(attributes, session);
+  if (attributes.stream) session.ensure_stream_state() = *attributes.stream;
   if (connection.mountpoint.empty()) return;
   if (!session.view) session.view = std::make_unique<TopicView>();
   session.view->mountpoint = connection.mountpoint;

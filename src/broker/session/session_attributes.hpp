@@ -9,6 +9,7 @@
 #include "broker/contract/settings/saved_zone.hpp"
 #include "broker/session/new_subscriptions.hpp"
 #include "broker/session/outbox_ranges.hpp"
+#include "broker/session/stream_state.hpp"
 #include "broker/session/suspension.hpp"
 #include "topic/placeholders.hpp"
 
@@ -48,6 +49,7 @@ struct SessionAttributes {
   std::uint8_t access_flags = 0;
   WallMillis suspended_since = 0;
   SuspendedFilters suspended{};
+  std::optional<StreamState> stream{};
 };
 
 /// The session must have a zone.

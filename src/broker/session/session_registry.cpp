@@ -63,6 +63,7 @@ Session& SessionRegistry::adopt(std::unique_ptr<Session> session) {
   if (on_adopt) on_adopt(*session);
   if (session->kind == SessionKind::lane) {
     lanes_.insert(session->client_id.str());
+    if (StreamState* stream = session->stream_state()) stream->current = 0;
     note_lane_fed(session->client_id);
   }
   return *session.release();

@@ -9,6 +9,7 @@
 
 #include "base/short_string.hpp"
 #include "broker/session/outgoing_aliases.hpp"
+#include "broker/session/stream_state.hpp"
 #include "broker/session/suspension.hpp"
 #include "mqtt/utf8.hpp"
 #include "topic/placeholders.hpp"
@@ -35,6 +36,7 @@ struct TopicView {
   std::unique_ptr<DeliveryFilter> filter{};
   topic::Attributes attributes{};            ///< of the client, for rule events that outlast its connection
   std::unique_ptr<Suspension> suspension{};  ///< passes from one connection to the next
+  std::unique_ptr<StreamState> stream{};     ///< only for the lane of a stream
 
   /// Bytes of the topic that the client does not see.
   std::uint16_t hidden(std::string_view topic) const {

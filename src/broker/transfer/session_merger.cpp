@@ -29,6 +29,11 @@ std::size_t remove_messages(Session& session, const Which& which) {
   return count;
 }
 
+/// A merge drops messages of QoS 0, but those of a stream are committed history.
+void raise_qos_for_stream(const Session& session, Outgoing& outgoing) {
+  if (is_stream_lane(session.client_id)) outgoing.qos = mqtt::QoS::at_least_once;
+}
+
 void strip_suspension(Session& other) {
   if (other.view) other.view->suspension.reset();
   other.revocation_pending = false;
@@ -92,6 +97,8 @@ SessionMerger::Unwanted SessionMerger::strip_if_same_session(Session& session, I
                [&](const RecentMessages::Entry& entry) { dispatched.insert(entry.id); });
   Unwanted is_needless = [this, dispatched](Session& heir, Outgoing outgoing) {
     if (outgoing.group) return false;
+    // A stream keeps its history whatever the QoS.
+    if (is_stream_lane(heir.client_id)) return dispatched.contains(outgoing.message->id());
     if (outgoing.qos == mqtt::QoS::at_most_once || dispatched.contains(outgoing.message->id())) return true;
     return !world_.dispatcher.reconsider(heir, outgoing) || outgoing.qos == mqtt::QoS::at_most_once;
   };
@@ -187,6 +194,7 @@ void SessionMerger::merge_messages(Session& session, IncomingSession& incoming, 
   if (!session.online && complete) drop_delivered_by_merged(session);
   SiblingCopies siblings;
   for (Outgoing& outgoing : waiting) {
+    raise_qos_for_stream(session, outgoing);
     // A direct copy may be buffered, and then is not marked as seen yet.
     const bool is_new = arrival.received.insert_indirect(outgoing);
     inherit(session, std::move(outgoing), is_new, siblings, now);
@@ -289,6 +297,7 @@ void SessionMerger::merge_paged_message(Session& session, PagedMerge& merging, O
   Arrival& arrival = *session.arrival;
   const std::uint64_t id = outgoing.message->id();
   if (!merging.delivered_earlier.contains(id)) arrival.received.by_merged().ids.erase(id);
+  raise_qos_for_stream(session, outgoing);
   if (arrival.received.delivered_before_merge(outgoing)) return;
   // Beyond this many ids, only the journal's deduplication window catches later copies.
   const bool is_new = arrivals_.has_room_for_id(session, world_.config.dedup.arrival_ids)

@@ -28,6 +28,8 @@ bool SessionTransfer::load_queue(std::string_view client_id) {
 bool SessionTransfer::load_for_merge(std::string_view client_id, BacklogId backlog, bool newer) {
   const Session* local = world_.sessions.find(client_id);
   if (local == nullptr) return true;
+  // A stream recognizes its own records without loading them.
+  if (is_stream_lane(client_id) && local->journal) return true;
   Session* staged = backlogs_.find(backlog, client_id);
   const bool staged_is_ready = staged == nullptr || merger_.merges_in_pages(*local, backlog, newer) ||
                                world_.journal.load_all(*staged);

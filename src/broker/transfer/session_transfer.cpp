@@ -250,6 +250,8 @@ Session& SessionTransfer::arrive(IncomingSession incoming, Origin origin, bool n
   const std::string client_id = incoming.session->client_id.str();
   bool ids_uncertain = incoming.attributes.packet_ids_uncertain;
   const Session* resident = world_.sessions.find(client_id);
+  // Streams are merged by time, so the resident one can stay, and neither has to be loaded whole.
+  if (is_stream_lane(client_id)) newer = false;
   const bool in_pages = resident != nullptr && merger_.merges_in_pages(*resident, backlog, newer);
   if (resident != nullptr && !in_pages) backlogs_.unstage(backlog, *incoming.session);
   std::optional<std::string> older;

@@ -45,6 +45,7 @@ enum class SharedTable : std::uint8_t {
   acl_lists = 19,
   dynamic_security = 30,
   queues = 24,
+  streams = 42,
   sparkplug_births = 29,
 };
 
@@ -88,6 +89,7 @@ inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
     {SharedTable::mock_salt_keys, "keys of mock SCRAM salts"},
     {SharedTable::integration, "SQL rules and resources"},
     {SharedTable::queues, "queues"},
+    {SharedTable::streams, "streams"},
     {SharedTable::sparkplug_births, "Sparkplug births"},
     {SharedTable::acl_lists, "ACL lists", true},
 });

@@ -56,6 +56,8 @@ inline constexpr std::uint64_t feature_profile = 64;
 inline constexpr std::uint64_t feature_rules = 128;
 /// The node serves declared queues and their consumers.
 inline constexpr std::uint64_t feature_queues = 262144;
+/// The node serves streams and their readers.
+inline constexpr std::uint64_t feature_streams = std::uint64_t{1} << 42;
 /// ACL lists, and bans by regular expression or network.
 inline constexpr std::uint64_t feature_acl_lists = 256;
 /// The frame Cleared, and settings whose default differs from the same value set explicitly.
@@ -74,7 +76,7 @@ inline constexpr std::uint64_t features =
     feature_client_attributes | feature_handover | feature_acl_lists | feature_rules | feature_profile |
     feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies | feature_resume |
     feature_queues | feature_identity | feature_free_space | feature_births | feature_retry_limits |
-    feature_binding;
+    feature_binding | feature_streams;
 
 /// The first frame from each side.
 struct Hello {

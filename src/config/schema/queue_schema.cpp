@@ -1,4 +1,4 @@
-// Keys of declared queues: queue.*, mq.*
+// Keys of declared queues and streams: queue.*, stream.*, mq.*
 
 #include "config/schema/assign.hpp"
 #include "config/schema/schema.hpp"
@@ -10,10 +10,13 @@ namespace {
 void queues_max(Target& t, const Value& v) {
   assign(t.config.node.queues_max, v);
 }
+void streams_max(Target& t, const Value& v) {
+  assign(t.config.node.streams_max, v);
+}
 void default_clean_returns(Target& t, const Value& v) {
   assign(t.config.node.broker.clean_returns, v);
 }
-/// read_queues() applies these keys, with the same checks as the API.
+/// read_queues() and read_streams() apply these keys, with the same checks as the API.
 void queue_field(Target&, const Value&) {}
 
 constexpr Key queue_table[] = {
@@ -81,6 +84,23 @@ constexpr Key queue_table[] = {
      queue_field,
      {},
      "refuse drop_oldest"},
+    {"mq.max_stream_count",
+     Type::integer,
+     at_once,
+     "100",
+     "Maximum number of streams in the cluster",
+     streams_max,
+     {0, 1000}},
+    {"stream.*.topic_filter", Type::topic_filter, at_once, "",
+     "Declares a stream that keeps the recent messages that match this filter. Removing the key does not "
+     "delete the stream",
+     queue_field},
+    {"stream.*.data_retention_period", Type::text, at_once, "",
+     "Age at which this stream drops a message, or infinity; 7d if unset", queue_field},
+    {"stream.*.limits.max_shard_message_count", Type::text, at_once, "",
+     "Number of messages above which this stream drops its oldest; infinity if unset", queue_field},
+    {"stream.*.limits.max_shard_message_bytes", Type::text, at_once, "",
+     "Size above which this stream drops its oldest messages, or infinity; 256MB if unset", queue_field},
 };
 
 }  // namespace

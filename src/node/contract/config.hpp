@@ -13,6 +13,7 @@
 #include "base/time.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/queues/queue_definition.hpp"
+#include "broker/contract/streams/stream_catalog.hpp"
 #include "cluster/discovery/discovery.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/watch_limits.hpp"
@@ -145,8 +146,10 @@ struct Config {
   std::string api_sender{};  ///< management.publish_sender; empty: none
 
   RuleSettings rules;
-  std::map<std::string, broker::QueueDefinition, std::less<>> queues;  ///< queue.<name>.*
-  std::size_t queues_max = 1000;                                       ///< mq.max_queue_count
+  std::map<std::string, broker::QueueDefinition, std::less<>> queues;    ///< queue.<name>.*
+  std::size_t queues_max = 1000;                                         ///< mq.max_queue_count
+  std::map<std::string, broker::StreamDefinition, std::less<>> streams;  ///< stream.<name>.*
+  std::size_t streams_max = 100;                                         ///< mq.max_stream_count
 
   WatchLimits watches;  ///< trace.*, module.topic_metrics.*
 

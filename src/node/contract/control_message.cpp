@@ -7,6 +7,7 @@ ControlKind control_kind(const mqtt::Message& message) {
   if (topic.starts_with(flush_barrier_topic)) return ControlKind::flush_barrier;
   if (topic == slow_down_topic) return ControlKind::slow_down;
   if (topic == lease_topic) return ControlKind::lease;
+  if (topic == stream_topic) return ControlKind::stream;
   if (topic == stranded_topic && !message.payload().empty()) return ControlKind::stranded_signal;
   // The remaining kinds never name a publisher.
   if (!message.publisher().empty()) return ControlKind::none;

@@ -14,6 +14,7 @@ namespace meshmq::node {
 inline constexpr std::string_view flush_barrier_topic{"\0", 1};
 inline constexpr std::string_view slow_down_topic{"$\0slow_down", 11};
 inline constexpr std::string_view lease_topic{"$\0lease", 7};
+inline constexpr std::string_view stream_topic{"$\0fetch", 7};
 inline constexpr std::string_view stranded_topic{"$\0stranded", 10};
 inline constexpr std::string_view worker_acks_topic{"$\0receipts", 10};
 inline constexpr std::string_view hint_batch_topic{"$\0late", 6};
@@ -24,6 +25,7 @@ enum class ControlKind : std::uint8_t {
   flush_barrier,
   slow_down,
   lease,
+  stream,
   stranded_signal,
   worker_acks,
   hint_batch,

@@ -46,6 +46,8 @@ struct IntegrationCommand;
 struct IntegrationReport;
 struct QueueCommand;
 struct QueueReport;
+struct StreamCommand;
+struct StreamReport;
 
 using broker::Token;
 using broker::WorkerIndex;
@@ -280,6 +282,10 @@ struct QuotaUsed {
   WorkerIndex worker;
   std::shared_ptr<const broker::QuotaUse> use;
 };
+/// See node/streams/messages.hpp.
+struct ToControlStreams {
+  std::shared_ptr<StreamReport> report;
+};
 /// See node/queues/messages.hpp.
 struct ToControlQueues {
   std::shared_ptr<QueueReport> report;
@@ -299,7 +305,7 @@ using ToControl =
           SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
           BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver,
           MovableSessions, QuotaUsed, SubscriberGone, SessionMeasured, FullBuffers, InvariantViolated,
-          ToControlIntegration, ToControlQueues, std::unique_ptr<CommandRequest>>;
+          ToControlIntegration, ToControlQueues, ToControlStreams, std::unique_ptr<CommandRequest>>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -533,6 +539,9 @@ struct SessionRestore {
 };
 /// All sessions have been sent.
 struct RestoreEnd {};
+struct ToWorkerStreams {
+  std::shared_ptr<const StreamCommand> command;
+};
 struct ToWorkerQueues {
   std::shared_ptr<const QueueCommand> command;
 };
@@ -551,6 +560,7 @@ using ToWorker =
           DiscardRestored, HoldForRestored, AssignWills, KeepExpired, ProcessesChanged, ExpectDuplicates,
           ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
           CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, PauseClients,
-          QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues, CommandsDone>;
+          QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues, ToWorkerStreams,
+          CommandsDone>;
 
 }  // namespace meshmq::node

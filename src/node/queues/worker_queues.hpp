@@ -27,6 +27,7 @@ class WorkerQueues final : private broker::LeasePort {
   /// A message with `lease_topic`, for any worker of this node.
   void receive(const Envelope& envelope, Now now);
   void tick(Now now);
+  std::optional<broker::WorkerAddress> locate(std::string_view lane, std::uint32_t attempt) override;
 
   /// Removes the groups whose members get the message from a queue.
   void skip_consumers(cluster::RouteMatch& match) {
@@ -41,7 +42,6 @@ class WorkerQueues final : private broker::LeasePort {
     TimePoint deadline;
   };
 
-  std::optional<broker::WorkerAddress> locate(std::string_view lane, std::uint32_t attempt) override;
   void send(const broker::LeaseBatch& batch, Now now) override;
 
   void apply(const QueuesChanged& m, Now now);

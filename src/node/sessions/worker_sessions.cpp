@@ -10,6 +10,7 @@
 #include "broker/clients.hpp"
 #include "broker/journal/journal_replay.hpp"
 #include "broker/lanes.hpp"
+#include "broker/streams/streams.hpp"
 #include "broker/transfer/session_snapshot.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
@@ -435,6 +436,7 @@ void WorkerSessions::end_of_turn(Now now) {
 }
 
 void WorkerSessions::send_batch(broker::JournalBatch batch) {
+  batch.stream_bytes = worker_.broker.streams().local().sizes();
   worker_.ports.to_control(
       JournalChanges{worker_.self, std::make_shared<broker::JournalBatch>(std::move(batch))});
 }

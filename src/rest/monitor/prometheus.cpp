@@ -215,6 +215,23 @@ void add_rules(Exposition& page, const Exposed& exposed) {
              &node::ActionCounters::failed);
 }
 
+void add_streams(Exposition& page, const Exposed& exposed) {
+  using Stream = broker::StreamStats;
+  const auto add = [&](std::string_view name, std::string_view help, std::uint64_t Stream::*figure) {
+    page.family(name, name.ends_with("_total") ? "counter" : "gauge", help);
+    for (const auto& [stream, stats] : exposed.streams) page.sample(stats.*figure, {{"stream", stream}});
+  };
+  add("meshmq_stream_messages", "Messages in a stream", &Stream::messages);
+  add("meshmq_stream_bytes", "Size of the messages in a stream", &Stream::bytes);
+  add("meshmq_stream_readers", "Readers of a stream, on all nodes", &Stream::readers);
+  add("meshmq_stream_trimmed_total", "Messages that a stream has dropped early for lack of space",
+      &Stream::trimmed);
+  add("meshmq_stream_skipped_total", "Messages that a stream has not appended for lack of space",
+      &Stream::skipped);
+  add("meshmq_stream_overtaken_total", "Times that a stream dropped messages before a reader reached them",
+      &Stream::overtaken);
+}
+
 void add_queues(Exposition& page, const Exposed& exposed) {
   using Queue = broker::QueueStats;
   const auto add = [&](std::string_view name, std::string_view help, auto figure) {
@@ -341,6 +358,7 @@ std::string exposition(const Exposed& exposed, PrometheusNames names) {
   add_rules(page, exposed);
   add_sinks(page, exposed);
   add_queues(page, exposed);
+  add_streams(page, exposed);
   add_process(page, exposed);
   add_times(page, exposed);
   return page.take();

@@ -10,6 +10,7 @@
 #include "admin/context/host.hpp"
 #include "base/time.hpp"
 #include "broker/contract/queues/backlog.hpp"
+#include "broker/contract/streams/stream_reports.hpp"
 #include "node/control.hpp"
 #include "node/integration/status.hpp"
 
@@ -37,6 +38,7 @@ struct Exposed {
   std::vector<std::pair<std::string, node::RuleCounters>> rules{};  ///< by id
   std::vector<node::SinkStatus> sinks{};
   std::map<std::string, broker::QueueStats> queues{};  ///< by name
+  std::map<std::string, broker::StreamStats> streams{};
   WallMillis now = 0;
 };
 

@@ -4,6 +4,7 @@
 #include <vector>
 #include "rest/contract/schema.hpp"
 #include "rest/openapi/queue_shapes.hpp"
+#include "rest/openapi/stream_shapes.hpp"
 
 namespace meshmq::rest {
 
@@ -325,6 +326,11 @@ std::span<const Shape> v5_shapes() {
       {"V5Rebalance", "Options of an evacuation or rebalancing", v5_rebalance_fields},
       {"V5Retained", "A retained message", v5_retained_fields},
       {"V5SlowSubscription", "A slow subscriber", v5_slow_subscription_fields},
+      {"V5Stream", "A stream; a request gives only the settings that it changes", v5_stream_fields},
+      {"V5StreamLimits", "When a stream drops its oldest messages", v5_stream_limits_fields},
+      {"V5StreamMessage", "A message in a stream", v5_stream_message_fields},
+      {"V5StreamPage", "Consecutive messages of a stream", v5_stream_page_fields},
+      {"V5StreamStats", "Current figures of a stream; totals restart when it moves", v5_stream_stats_fields},
       {"V5Subscribe", "A subscription to add or remove; options are 0 by default", v5_subscribe_fields},
       {"V5Subscribed", "A subscription as it was requested", v5_subscribed_fields},
       {"V5Subscription", "A subscription", v5_subscription_fields},

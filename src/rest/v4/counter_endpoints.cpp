@@ -5,6 +5,7 @@
 #include "admin/rules/figures.hpp"
 #include "json/json.hpp"
 #include "node/queues/queue_control.hpp"
+#include "node/streams/stream_control.hpp"
 #include "rest/monitor/prometheus.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/v4/node_reports.hpp"
@@ -173,6 +174,7 @@ Exposed exposed_by(ApiServer& api, const std::vector<node::QueryReply>& replies,
           .rules = active_rules(admin::integration_of(context)),
           .sinks = admin::integration_of(context).sinks(now),
           .queues = context.control.queues().stats(),
+          .streams = context.control.streams().stats(),
           .now = now.wall};
 }
 

@@ -71,7 +71,7 @@ std::vector<Endpoint> v5_rows() {
         v5::account_routes,   v5::watch_routes,      v5::cluster_routes, v5::file_routes,
         v5::rebalance_routes, v5::config_routes,     v5::backend_routes, v5::rule_routes,
         v5::bridge_routes,    v5::exhook_routes,     v5::queue_routes,   v5::policy_routes,
-        v5::diagnosis_routes, v5::dynsec_routes,     v5::meshmq_routes}) {
+        v5::diagnosis_routes, v5::dynsec_routes,     v5::stream_routes,  v5::meshmq_routes}) {
     for (const Endpoint& endpoint : table()) rows.push_back(endpoint);
   }
   for (Endpoint& endpoint : rows) endpoint.v5 = true;

@@ -21,6 +21,7 @@ std::span<const Endpoint> client_routes();
 std::span<const Endpoint> publish_routes();
 std::span<const Endpoint> ban_routes();
 std::span<const Endpoint> queue_routes();
+std::span<const Endpoint> stream_routes();
 std::span<const Endpoint> chain_routes();
 std::span<const Endpoint> exhook_routes();
 std::span<const Endpoint> policy_routes();

@@ -154,9 +154,10 @@ class Checklist {
     if (limit_mb <= room_mb) return;
     found_.push_back(
         {"disk_below_limits", Severity::warning,
-         fmt::format("{} allow {} MB, but the disk has room for {} MB",
-                     capped ? "node.session_store_max and the replicas" : "the limits of queues and sinks",
-                     limit_mb, room_mb),
+         fmt::format(
+             "{} allow {} MB, but the disk has room for {} MB",
+             capped ? "node.session_store_max and the replicas" : "the limits of queues, streams and sinks",
+             limit_mb, room_mb),
          "Enlarge the disk, or set a node.session_store_max that fits. Otherwise publishers are refused "
          "before the limits are reached."});
   }

@@ -20,7 +20,7 @@ struct NodeFacts {
   bool has_acl_backends = false;
   std::optional<std::uint64_t> free_disk_bytes{};
   std::uint64_t stored_bytes = 0;
-  std::uint64_t backlog_limits = 0;  ///< of all queues and sinks together, in bytes
+  std::uint64_t backlog_limits = 0;  ///< of all queues, streams and sinks together, in bytes
   std::size_t descriptors_max = SIZE_MAX;
   std::vector<std::string> pending_keys{};  ///< changed, but not in effect until a restart
 };

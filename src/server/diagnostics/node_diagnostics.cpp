@@ -15,6 +15,7 @@
 #include "node/access/access_admin.hpp"
 #include "node/integration/integration.hpp"
 #include "node/queues/queue_control.hpp"
+#include "node/streams/stream_control.hpp"
 #include "rest/server/redaction.hpp"
 #include "server/diagnostics/access_gaps.hpp"
 #include "server/diagnostics/crash_report.hpp"
@@ -53,6 +54,7 @@ std::uint64_t sum_of_backlog_limits(node::Control& control) {
   std::uint64_t sum = 0;
   for (const auto& [name, queue] : control.queues().catalog().all())
     sum += queue.holds_dead_letters ? 0 : queue.bytes_max;
+  for (const auto& [name, stream] : control.streams().catalog().all()) sum += stream.bytes_max;
   for (const auto& [id, resource] : control.integration().catalog().resources)
     sum += static_cast<std::uint64_t>(effective_settings(resource)["max_backlog_bytes"].integer());
   return sum;

@@ -44,11 +44,13 @@ Result<StoredData> read_stored_data(const config::Config& config) {
   const auto key_of = node::SharedTables::key_of;
   const std::string prefixes[] = {key_of(SharedTable::retained, "$SYS/brokers/"),
                                   key_of(SharedTable::integration, ""), key_of(SharedTable::queues, ""),
-                                  key_of(SharedTable::publisher_applications, "")};
+                                  key_of(SharedTable::publisher_applications, ""),
+                                  key_of(SharedTable::streams, "")};
   const auto peeked = store::peek(config.data_dir + "/store", prefixes);
   if (!peeked) return tl::unexpected<Error>(peeked.error());
   StoredData data{.definitions = configured_catalog(config.rules)};
   node::QueueTable queues;
+  node::QueueTable streams;
   for (const auto& [prefixed, row] : peeked->rows) {
     if (row.size() <= stored_row_header) continue;
     const auto table = static_cast<SharedTable>(prefixed[0]);
@@ -56,6 +58,7 @@ Result<StoredData> read_stored_data(const config::Config& config) {
     const std::string_view value = std::string_view(row).substr(stored_row_header);
     if (table == SharedTable::integration) add_stored_definition(data.definitions, key, value);
     if (table == SharedTable::queues) queues.apply(key, value);
+    if (table == SharedTable::streams) streams.apply(key, value);
     if (table == SharedTable::publisher_applications) data.publisher_keys.push_back(key);
     if (table != SharedTable::retained || key != broker::system_topic(peeked->owner, "version")) continue;
     data.version_hash = std::to_string(hash_bytes(value));
@@ -64,6 +67,9 @@ Result<StoredData> read_stored_data(const config::Config& config) {
   }
   for (const auto& [name, queue] : queues.catalog()->all()) {
     if (!queue.holds_dead_letters) data.queues.push_back(queue);
+  }
+  for (const auto& [name, stream] : streams.catalog()->all()) {
+    if (!stream.holds_dead_letters) data.streams.push_back(stream.name);
   }
   return data;
 }

@@ -17,6 +17,7 @@ struct StoredData {
   rule::Catalog definitions{};       ///< those of the API and of this node's configuration
   std::vector<broker::QueueDefinition> queues{};
   std::vector<std::string> publisher_keys{};
+  std::vector<std::string> streams{};
 };
 
 /// Changes no file. It starts threads, so the process cannot daemonize afterwards.

@@ -25,6 +25,7 @@ SHUT_GETS = {"list_apps", "lookup_app", "list_exported_data", "download_data", "
 SHUT_GETS |= {"v5_download_export"}
 OPEN_BESIDES_GET |= {"v5_logout"}
 SHUT_GETS |= {"v5_list_api_keys", "v5_show_api_key", "v5_list_exports", "v5_peek_queue", "v5_peek_session"}
+SHUT_GETS |= {"v5_read_stream"}
 
 
 def admin_of(node):

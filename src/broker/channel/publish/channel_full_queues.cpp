@@ -14,6 +14,8 @@ namespace {
 bool has_stored_backlog(const Session& session) {
   constexpr std::size_t burst_bytes = 1024 * 1024;
   if (!session.journal || !session.has_waiting()) return false;
+  // A stream is trimmed instead.
+  if (is_stream_lane(session.client_id)) return false;
   return !session.online || session.queue->is_behind() || session.queue->bytes() > burst_bytes;
 }
 

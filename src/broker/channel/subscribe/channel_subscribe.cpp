@@ -124,6 +124,7 @@ Verdict Subscribing::check_allowed(Channel& channel, const mqtt::Subscribe& pack
 
 void Subscribing::subscribe_all(Session& session, const mqtt::Subscribe& packet, SubscribeToken token,
                                 Pending& pending, std::vector<SubscribeFilter>& filters) {
+  pending.properties = packet.user_properties;
   for (const mqtt::Subscription& wanted : packet.subscriptions) {
     pending.codes.push_back(subscribe(session, wanted, packet.subscription_id, token, pending, filters));
     if (world_.observation.watching())
@@ -138,7 +139,8 @@ void Subscribing::acknowledge(Channel& channel, SubscribeToken token, Pending pe
                               std::vector<SubscribeFilter> filters) {
   count_refusals(pending.codes);
   // [MQTT-3.8.4-1] Nothing to wait for: every filter was refused.
-  if (filters.empty()) return world_.sender.suback(channel, *pending.packet_id, pending.codes, pending.text);
+  if (filters.empty() && pending.readers.empty())
+    return world_.sender.suback(channel, *pending.packet_id, pending.codes, pending.text);
   ask_router(channel, token, std::move(pending), std::move(filters));
 }
 
@@ -225,6 +227,7 @@ std::string Subscribing::real_group(const Session& session, const topic::SharedF
 bool Subscribing::any_forbidden(Channel& channel, const mqtt::Subscribe& packet) {
   return std::any_of(
       packet.subscriptions.begin(), packet.subscriptions.end(), [&](const mqtt::Subscription& wanted) {
+        if (names_stream(*channel.session, wanted.filter)) return !authorize_stream(channel, wanted);
         const auto shared = topic::parse_shared(wanted.filter);
         if (!shared && filters_deliveries(*channel.session)) return false;
         const std::string_view filter =
@@ -307,9 +310,10 @@ ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wa
                                   std::uint32_t subscription_id, SubscribeToken token, Pending& pending,
                                   std::vector<SubscribeFilter>& filters) {
   const std::string_view earlier_text = std::exchange(pending.text, {});
-  const ReasonCode code = topic::is_shared(wanted.filter)
-                              ? join(session, wanted, subscription_id, pending, filters)
-                              : add(session, wanted, subscription_id, token, pending, filters);
+  const ReasonCode code =
+      names_stream(session, wanted.filter) ? read_stream(session, wanted, subscription_id, pending)
+      : topic::is_shared(wanted.filter)    ? join(session, wanted, subscription_id, pending, filters)
+                                           : add(session, wanted, subscription_id, token, pending, filters);
   if (is_error(code) && code != ReasonCode::not_authorized) {
     world_.observation.refusals.add(refusal_of(RefusalKind::subscribe, session, wanted.filter),
                                     pending.text.empty() ? subscription_failure(code) : pending.text);
@@ -436,6 +440,7 @@ void Subscribing::done(SubscribeToken token, std::vector<std::vector<mqtt::Messa
     // A second round: SUBACK waits for the routes of what was granted.
     if (!it->second.accepted.empty()) return;
   }
+  if (!it->second.readers.empty() && awaits_streams(token, it->second, retained)) return;
   Pending pending = std::move(it->second);
   pending_.erase(it);
   --world_.subscribes_pending;

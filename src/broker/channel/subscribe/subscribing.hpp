@@ -44,6 +44,8 @@ class Subscribing {
   /// once, immediately if possible.
   void subscribe_for(Channel& channel, const mqtt::Subscription& wanted, Outcome outcome);
   mqtt::ReasonCode unsubscribe_for(Channel& channel, std::string_view filter) {
+    if (world_.streams && world_.stream_readers->unsubscribe(channel, filter))
+      return mqtt::ReasonCode::success;
     return topic::is_shared(filter) ? leave(*channel.session, filter) : unsubscribe(*channel.session, filter);
   }
   /// Response from Router::subscribe(). `refused`: indexes of filters that another client holds exclusively.
@@ -91,6 +93,10 @@ class Subscribing {
     std::uint64_t since = 0;  ///< FreshValues::last() when it arrived
     bool routed = false;      ///< a LargePacket has added its routes
     std::function<void()> next_part{};
+    // --- for streams
+    mqtt::UserProperties properties{};                             ///< valid during subscribe_all()
+    std::vector<std::pair<std::size_t, std::uint64_t>> readers{};  ///< with their indexes in `codes`
+    std::vector<std::vector<mqtt::MessagePtr>> retained{};         ///< while SUBACK waits for them
   };
 
   /// Rejects what CONNACK declared unavailable ([MQTT5 3.2.2.3.11 - 13]), and what is never allowed.
@@ -166,6 +172,15 @@ class Subscribing {
   /// `since`: the session has already received what FreshValues recorded after that.
   void send_retained(Session& session, const std::string& filter, std::vector<mqtt::MessagePtr>& messages,
                      std::uint64_t since, Now now);
+
+  // --- stream_subscribing.cpp
+  bool names_stream(Session& session, std::string_view filter) const;
+  bool authorize_stream(Channel& channel, const mqtt::Subscription& wanted);
+  mqtt::ReasonCode read_stream(Session& session, const mqtt::Subscription& wanted,
+                               std::uint32_t subscription_id, Pending& pending);
+  /// True: done() is called again later. Otherwise the codes have the answers of the streams.
+  bool awaits_streams(SubscribeToken token, Pending& pending,
+                      std::vector<std::vector<mqtt::MessagePtr>>& retained);
 
   World& world_;
   Closing& closing_;

@@ -1,5 +1,5 @@
 #pragma once
-// The names of lanes: the durable sessions that hold the backlog of a sink or a queue.
+// The names of lanes: the durable sessions that hold the backlog of a sink, a queue or a stream.
 
 #include <cstdint>
 #include <string>
@@ -13,18 +13,29 @@ inline constexpr std::string_view lane_prefix{"$\0sink/", 7};
 
 /// A queue's lane also subscribes to the queue's filter.
 inline constexpr std::string_view queue_lane_prefix{"$\0queue/", 8};
+/// So does that of a stream.
+inline constexpr std::string_view stream_lane_prefix{"$\0history/", 10};
 /// Precedes the filter of a full queue, among the filters whose publishers are refused.
 inline constexpr std::string_view full_queue_prefix{"$\0full/", 7};
 
 constexpr bool is_queue_lane(std::string_view name) {
   return name.starts_with(queue_lane_prefix);
 }
+constexpr bool is_stream_lane(std::string_view name) {
+  return name.starts_with(stream_lane_prefix);
+}
+constexpr bool is_sink_lane(std::string_view name) {
+  return name.starts_with(lane_prefix);
+}
 constexpr bool is_lane(std::string_view name) {
-  return name.starts_with(lane_prefix) || is_queue_lane(name);
+  return name.starts_with('$') && (is_sink_lane(name) || is_queue_lane(name) || is_stream_lane(name));
 }
 
 inline std::string queue_lane(std::string_view id) {
   return std::string(queue_lane_prefix).append(id);
+}
+inline std::string stream_lane(std::string_view id) {
+  return std::string(stream_lane_prefix).append(id);
 }
 inline std::string dead_letter_lane(std::string_view id) {
   return queue_lane(id).append("/dead");

@@ -77,8 +77,9 @@ void SessionSpread::handle(MovableSessions& m) {
   if (m.round != round_) return;
   for (auto& [client_id, bytes] : m.sessions) {
     const bool is_lane = broker::is_lane(client_id);
-    // A move would pause a queue for a second time.
-    if ((for_failover_ && broker::is_queue_lane(client_id)) || !moves_.has_session(client_id)) continue;
+    // A move would pause a queue or a stream for a second time.
+    if ((for_failover_ && is_lane && !broker::is_sink_lane(client_id)) || !moves_.has_session(client_id))
+      continue;
     const std::size_t bytes_max = is_lane ? config_.broker.paging.bulk.bytes : failover_queue_bytes;
     if (for_failover_ && (bytes > bytes_max || !promoted_.contains(moves_.key_of(client_id)))) continue;
     const RowStamp stamp = moves_.row_of(client_id).stamp;
@@ -129,7 +130,7 @@ void SessionSpread::plan_lanes(const SessionCounts& others) {
   std::map<std::string_view, std::size_t> here;
   for (const Candidate& lane : lanes) ++here[broker::resource_of_lane(lane.client_id)];
   for (const Candidate& lane : lanes) {
-    if (broker::is_queue_lane(lane.client_id)) {
+    if (!broker::is_sink_lane(lane.client_id)) {
       const std::string& node = nodes[hash_bytes(main_lane_of_queue(lane.client_id)) % nodes.size()];
       if (node != config_.name) offers_.add({lane.client_id, node, lane.stamp});
       continue;

@@ -22,6 +22,13 @@ struct FreeSpace {
     if (has_reserve && backlog < 16 * megabyte) return 0;
     return std::min({backlog, 64 * megabyte + backlog / 16, needed_max});
   }
+  /// The size of all backlogs at which streams are trimmed, well before needed_for() is reached. It depends
+  /// on the free space alone, which trimming raises only after a compaction.
+  std::uint64_t backlog_max_with_streams() const {
+    const std::uint64_t usable = (bytes - std::min(bytes, 32 * megabyte)) / 3 * 2;
+    if (usable >= needed_max) return UINT64_MAX;
+    return std::max(usable / 2, (usable - std::min(usable, 128 * megabyte)) * 16);
+  }
   /// Whether the change is worth telling other nodes.
   bool differs_from(const FreeSpace& told) const {
     const auto [less, more] = std::minmax(bytes, told.bytes);

@@ -62,12 +62,26 @@ StoreLimit::Pressure StoreLimit::pressure() const {
   return worst;
 }
 
+std::optional<std::int64_t> StoreLimit::room_for_streams() const {
+  std::uint64_t limit = own_space().backlog_max_with_streams();
+  // SurplusLimit evicts at half of the free space, and at 90 % of node.session_store_max.
+  if (surplus_.has_surplus()) limit = std::min(limit, journal_.disk().free_bytes() / 3);
+  if (config_.session_store_max != 0)
+    limit = std::min<std::uint64_t>(limit, config_.session_store_max / 10 * 8);
+  for (const auto& [node, space] : space_.of_peers()) {
+    const std::uint64_t there = space.backlog_max_with_streams();
+    if (there < limit && std::ranges::count(replica_nodes(), node) != 0) limit = there;
+  }
+  if (limit == UINT64_MAX) return std::nullopt;
+  return static_cast<std::int64_t>(limit) - static_cast<std::int64_t>(journal_.message_bytes());
+}
+
 void StoreLimit::write_rows(Now now) {
   const FreeSpace own = own_space();
   space_.announce(own);
-  // Refused publishers cause no write that would reveal new space, here or on a replica node.
+  // Refused publishers and skipped appends cause no write that would reveal new space, here or on a replica.
   journal_.disk().set_probing(own.bytes < FreeSpace::plenty &&
-                              (any_refused_ || pressure_.level != Level::room));
+                              (any_refused_ || has_streams_ || pressure_.level != Level::room));
   if (unanswered_ != 0) return;
   Pressure current = pressure();
   const bool worsened = current.free_bytes < pressure_.free_bytes / 4 * 3;

@@ -27,6 +27,11 @@ class StoreLimit final : public ControlPart {
   void set_full_lanes(std::vector<std::string> lanes);
   /// The same for declared queues.
   void set_full_queues(std::vector<std::string> filters);
+  /// Whether the cluster has a stream.
+  void set_has_streams(bool any) { has_streams_ = any; }
+  /// How much this node's streams may grow or, if negative, must shrink, so that they cause no refusal and no
+  /// eviction. Nothing: there is no limit.
+  std::optional<std::int64_t> room_for_streams() const;
   void handle(LongQueuesListed& m, Now now);
   FrameOwner frames() const override { return FrameOwner::store_limit; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
@@ -63,6 +68,7 @@ class StoreLimit final : public ControlPart {
   Pressure pressure_;
   bool drops_qos0_ = false;   ///< as the workers know it
   bool any_refused_ = false;  ///< on behalf of any node
+  bool has_streams_ = false;
   TimePoint next_look_{};
   std::size_t unanswered_ = 0;
   bool measuring_ = false;  ///< the workers are asked for the longest queue, not yet for filters

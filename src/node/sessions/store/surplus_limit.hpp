@@ -33,6 +33,7 @@ class SurplusLimit final : public ControlPart {
 
   /// The queues reach 90 % of node.session_store_max even without their surplus.
   bool is_exhausted() const { return exhausted_; }
+  bool has_surplus() const { return surplus_.messages != 0; }
   /// The stored bytes that eviction cannot free. It is current while they exceed half of the free space.
   std::uint64_t unevictable_bytes() const;
   void handle(const SurplusGrew& m, Now now);

@@ -1,0 +1,136 @@
+#include "admin/streams/operations.hpp"
+
+#include <fmt/format.h>
+
+#include "admin/queues/views.hpp"
+#include "json/json.hpp"
+#include "node/streams/stream_control.hpp"
+#include "topic/filter.hpp"
+
+namespace meshmq::admin {
+
+namespace {
+
+using StreamAnswers = std::vector<json::Value>;
+
+/// Gets one value from each running node: an object, unless the node has failed.
+void survey_stream_nodes(Context& context, const std::vector<std::string>& words, Now now,
+                         const std::function<void(const StreamAnswers&)>& done) {
+  std::vector<std::string> peers = context.control.status().running_nodes;
+  std::erase(peers, context.name);
+  const auto take = [answers = std::make_shared<StreamAnswers>(), count = peers.size() + 1,
+                     done](const json::Value& answer) {
+    answers->push_back(answer);
+    if (answers->size() == count) done(*answers);
+  };
+  RemoteCommand command{{"streams", "local"}, {.json = true}};
+  command.words.insert(command.words.end(), words.begin(), words.end());
+  for (const std::string& node : peers) {
+    context.ask_peer(node, command, now, [take](const Result<Answer>& answer) {
+      const bool is_done = answer && answer->outcome == Outcome::done;
+      take(is_done ? json::parse_json(answer->text).value_or(json::Value()) : json::Value());
+    });
+  }
+  answer_stream_survey(context, words, take);
+}
+
+json::Value stream_stats_view(const broker::StreamStats& stats, std::string_view node) {
+  return json::Value::object({{"node", node},
+                              {"messages", stats.messages},
+                              {"bytes", stats.bytes},
+                              {"readers", stats.readers},
+                              {"first_ts", stats.first_ts},
+                              {"last_ts", stats.last_ts},
+                              {"trimmed", stats.trimmed},
+                              {"skipped", stats.skipped},
+                              {"overtaken", stats.overtaken}});
+}
+
+json::Value described_stream(Context& context, const broker::StreamDefinition& stream,
+                             const StreamAnswers& stats) {
+  json::Value view = stream_view(stream);
+  view.set("configured", context.control.streams().declarations().is_configured(stream.name));
+  for (const json::Value& of_node : stats) {
+    if (const json::Value* figures = of_node.find(stream.name)) view.set("stats", *figures);
+  }
+  return view;
+}
+
+}  // namespace
+
+json::Value stream_view(const broker::StreamDefinition& stream) {
+  const json::Value all = queue_view(stream);
+  json::Value view = json::Value::object();
+  for (const char* name : {"name", "topic_filter", "is_lastvalue", "data_retention_period", "limits"})
+    view.set(name, all[name]);
+  return view;
+}
+
+bool answer_stream_survey(Context& context, std::span<const std::string> words,
+                          const std::function<void(const json::Value&)>& done) {
+  node::StreamControl& streams = context.control.streams();
+  if (words.size() == 2 && words[0] == "await-route") {
+    const auto answer = [done](const Result<void>& routed) {
+      done(routed ? json::Value::object() : json::Value::null());
+    };
+    streams.await_route(context.await(answer), words[1]);
+    return true;
+  }
+  if (words.size() != 1 || words[0] != "stats") return false;
+  json::Value all = json::Value::object();
+  for (const auto& [name, stats] : streams.stats()) all.set(name, stream_stats_view(stats, context.name));
+  done(all);
+  return true;
+}
+
+void list_streams(Context& context, Now now, const StreamDone& done) {
+  if (context.control.streams().catalog().all().empty()) return done(json::Value::list());
+  survey_stream_nodes(context, {"stats"}, now, [&context, done](const StreamAnswers& stats) {
+    json::Value views = json::Value::list();
+    for (const auto& [name, stream] : context.control.streams().catalog().all())
+      views.push(described_stream(context, stream, stats));
+    done(views);
+  });
+}
+
+void show_stream(Context& context, const std::string& name, Now now, const StreamDone& done) {
+  const auto stream = context.control.streams().declarations().find(name);
+  if (!stream) return done(tl::unexpected<Error>(stream.error()));
+  survey_stream_nodes(context, {"stats"}, now, [&context, stream, done](const StreamAnswers& stats) {
+    done(described_stream(context, *stream, stats));
+  });
+}
+
+void create_stream(Context& context, const broker::QueueFields& fields, Now now, const StreamDone& done) {
+  if (const auto created = context.control.streams().declarations().create(fields, now); !created)
+    return done(tl::unexpected<Error>(created.error()));
+  const std::string& name = fields.at("name");
+  survey_stream_nodes(context, {"await-route", name}, now, [=, &context](const StreamAnswers& answers) {
+    if (std::ranges::all_of(answers, &json::Value::is_object)) return show_stream(context, name, now, done);
+    done(fail(Errc::timed_out,
+              fmt::format("stream '{}' is declared, but not all nodes route messages to it yet", name)));
+  });
+}
+
+void update_stream(Context& context, const std::string& name, const broker::QueueFields& fields, Now now,
+                   const StreamDone& done) {
+  const Result<void> updated = context.control.streams().declarations().update(name, fields, now);
+  updated ? show_stream(context, name, now, done) : done(tl::unexpected<Error>(updated.error()));
+}
+
+Result<void> delete_stream(Context& context, const std::string& name, Now now) {
+  return context.control.streams().declarations().remove(name, now);
+}
+
+std::vector<broker::ExplainStep> explain_streams(Context& context, const std::string& topic) {
+  std::vector<broker::ExplainStep> steps;
+  for (const auto& [name, stream] : context.control.streams().catalog().all()) {
+    if (!topic::matches(stream.filter, topic)) continue;
+    steps.push_back({"stream", true,
+                     fmt::format("'{}' stores it (data_retention_period = {})", name,
+                                 broker::stream_fields_of(stream)["data_retention_period"])});
+  }
+  return steps;
+}
+
+}  // namespace meshmq::admin

@@ -1,0 +1,53 @@
+#pragma once
+// What connections need of the readers of streams.
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/contract/ports/admission.hpp"
+#include "broker/delivery/subscription_table.hpp"
+#include "mqtt/packet.hpp"
+
+namespace meshmq::broker {
+
+struct Channel;
+
+class StreamSubscriptions {
+ public:
+  struct Outcome {
+    mqtt::ReasonCode code{};  ///< for SUBACK
+    std::string_view text{};  ///< why it is refused; a literal
+    std::uint64_t reader = 0;
+  };
+  struct Reading {
+    std::string subscription;
+    bool is_allowed = false;
+  };
+
+  virtual ~StreamSubscriptions() = default;
+
+  /// The names that the ACL must allow: none if its filter is invalid. Nothing if it is an ordinary
+  /// subscription.
+  virtual std::optional<std::vector<std::string>> acl_subjects(Session& session,
+                                                               std::string_view subscription) = 0;
+  /// Those of all readers of the connection.
+  virtual void add_acl_subjects(const Channel& channel, std::vector<TopicUse>& to) = 0;
+
+  /// Only for a subscription that has acl_subjects(), after their check. Unless it is refused, confirm() must
+  /// follow.
+  virtual Outcome subscribe(Channel& channel, std::string_view subscription, SubscriptionOptions options,
+                            mqtt::UserProperties properties) = 0;
+  /// True if the stream has yet to answer. `retry` is then called when it has, or when the reader has ended.
+  virtual bool awaits_stream(std::uint64_t reader, std::function<void(Now)> retry) = 0;
+  /// SUBACK is about to be sent. Returns the refusal, if any; otherwise messages may follow.
+  virtual std::optional<Outcome> confirm(std::uint64_t reader) = 0;
+  /// False: the connection has no such reader.
+  virtual bool unsubscribe(const Channel& channel, std::string_view subscription) = 0;
+
+  /// The connection's reader whose filter matches the topic, for `trace explain`.
+  virtual std::optional<Reading> reading(Channel& channel, std::string_view topic) = 0;
+};
+
+}  // namespace meshmq::broker

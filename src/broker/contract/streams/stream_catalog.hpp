@@ -1,0 +1,42 @@
+#pragma once
+// The declared streams of the cluster, and their settings.
+
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "broker/contract/queues/queue_definition.hpp"
+
+namespace meshmq::broker {
+
+/// A stream has a queue's name, filter, retention and limits, and none of its other settings.
+using StreamDefinition = QueueDefinition;
+
+StreamDefinition default_stream();
+/// As set_field(), with_fields() and fields_of(), for the fields of a stream.
+Result<void> set_stream_field(StreamDefinition& stream, std::string_view field, std::string_view value);
+Result<StreamDefinition> with_stream_fields(StreamDefinition stream, const QueueFields& fields);
+QueueFields stream_fields_of(const StreamDefinition& stream);
+
+struct DeclaredStream : StreamDefinition {
+  std::string lane{};
+};
+
+/// Thread rule: immutable once it is shared.
+class StreamCatalog {
+ public:
+  using ByName = std::map<std::string, DeclaredStream, std::less<>>;
+
+  void add(const DeclaredStream& stream);
+  const ByName& all() const { return by_name_; }
+  const DeclaredStream* find(std::string_view name) const;
+  const DeclaredStream* of_lane(std::string_view lane) const;
+
+ private:
+  ByName by_name_;
+  std::map<std::string, std::string, std::less<>> names_;  ///< by lane
+};
+using StreamCatalogPtr = std::shared_ptr<const StreamCatalog>;
+
+}  // namespace meshmq::broker

@@ -1,0 +1,73 @@
+#pragma once
+// Finds the rows of a stream by time and topic, without reading the disk.
+
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <vector>
+
+#include "broker/contract/messages/outgoing.hpp"
+#include "broker/contract/settings/paging.hpp"
+#include "broker/contract/streams/stream_reports.hpp"
+
+namespace meshmq::broker {
+
+/// Twelve bytes per message, in the order of time. A topic is reduced to three short hashes: of the first two
+/// levels that vary within the stream, and of the rest. Thread rule: one owner.
+class StreamIndex {
+ public:
+  /// One selection examines about this many entries at most.
+  static constexpr std::size_t examined_max = 32'768;
+
+  struct Location {
+    StreamTime ts = 0;
+    RowNumber row = 0;
+  };
+  struct Selection {
+    std::vector<Location> found{};  ///< all that match, and a few that do not
+    std::size_t bytes = 0;          ///< up to twice their size
+    StreamTime reached = 0;         ///< the next selection continues after it
+  };
+
+  explicit StreamIndex(std::string_view stream_filter);
+
+  bool empty() const { return blocks_.empty(); }
+  /// Heap bytes, roughly.
+  std::size_t memory() const;
+  /// Returns the time that it got: the first unused one from `at.ts` on.
+  StreamTime insert(Location at, std::string_view topic, std::size_t bytes);
+  /// For both, the index must not be empty.
+  Location front() const;
+  void pop_front();
+  /// The first messages with `after` < ts <= `until`.
+  Selection select(std::string_view filter, StreamTime after, StreamTime until, PageSize size) const;
+
+ private:
+  static constexpr std::size_t block_entries = 256;
+  static constexpr unsigned hash_bits = 9;
+
+  struct Entry {
+    std::uint32_t offset;  ///< from the time of its block
+    std::uint32_t row_low;
+    std::uint32_t hashes : 3 * hash_bits;
+    std::uint32_t size_log2 : 5;
+  };
+  struct Block {
+    RowNumber row_high = 0;
+    std::vector<Entry> entries{};  ///< never empty
+  };
+  using Blocks = std::map<StreamTime, Block>;
+  struct Signature {
+    std::uint32_t hashes = 0;
+    std::uint32_t mask = 0;  ///< the hashes that no wildcard affects
+  };
+
+  Signature signature_of(std::string_view filter) const;
+  bool try_insert(Location at, Entry entry);
+  void split(Blocks::iterator block, std::vector<Entry>::iterator from);
+
+  std::size_t fixed_bytes_;  ///< the prefix that all topics share
+  Blocks blocks_;
+};
+
+}  // namespace meshmq::broker

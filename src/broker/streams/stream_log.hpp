@@ -1,0 +1,94 @@
+#pragma once
+// The messages of one stream, in its lane on this worker.
+
+#include <deque>
+#include <map>
+#include <vector>
+
+#include "broker/channel/world.hpp"
+#include "broker/contract/streams/stream_catalog.hpp"
+#include "broker/streams/ids_before_failure.hpp"
+#include "broker/streams/stream_index.hpp"
+#include "broker/streams/stream_signals.hpp"
+
+namespace meshmq::broker {
+
+/// Lasts for one epoch: from the lane's arrival until it leaves. It appends at once, but can be read and
+/// trimmed only after it has indexed the rows that the lane brought along. Rationale: ADR 40. Thread rule:
+/// one owner.
+class StreamLog {
+ public:
+  StreamLog(World& world, Session& lane, Now now);
+
+  /// If this is false for the lane of its name, no other method may be called.
+  bool belongs_to(const Session* lane) const;
+  StreamEpoch epoch() const { return epoch_; }
+  Session& lane() const { return lane_; }
+  static std::uint64_t bytes_in(const Session& lane);
+  StreamStats stats() const;
+
+  /// A new message, or a record of another instance of the stream that is being merged into this one.
+  /// `space`: the bytes that the node can spare for the stream.
+  void append(Outgoing outgoing, std::uint64_t space, Now now);
+  /// Drops a portion of the oldest messages. False: there are more to drop.
+  bool trim(const StreamDefinition& limits, std::uint64_t space, Now now);
+
+  // --- indexing
+  bool is_indexed() const { return is_indexed_; }
+  /// The next rows for index_rows(). Empty if that must wait, or is complete.
+  std::vector<RowNumber> rows_to_index();
+  void index_rows(const std::vector<StoredMessage>& rows);
+
+  // --- reading
+  const StreamIndex& index() const { return index_; }
+  /// The position after the newest message, committed or not.
+  StreamPosition end() const { return {newest_, state_.revision, tip_}; }
+  /// Whether this history has all that the reader's had, and nothing else before its position.
+  bool continues(const StreamPosition& position) const;
+  StreamTime trimmed_until() const { return trimmed_until_; }
+  void count_overtaken() { ++totals_.overtaken; }
+  /// Keeps the newest records in memory, so that readers at the end need no disk.
+  void set_caching(bool on);
+  mqtt::MessagePtr cached(StreamTime ts) const;
+
+ private:
+  /// The newest indexed record of an epoch. The two times differ if another epoch has used the first.
+  struct Indexed {
+    StreamTime stamped = 0;
+    StreamTime assigned = 0;
+  };
+
+  bool is_frozen() const;
+  RowNumber store(Outgoing record);
+  void stamp_and_store(Outgoing outgoing, StreamStamp stamp);
+  void merge(Outgoing record, StreamStamp stamp);
+  void add_to_index(const mqtt::Message& record, StreamStamp stamp, RowNumber row);
+  void advance_clock(StreamTime ts);
+  void cache(StreamMessage record);
+  bool erase(RowNumber row);
+
+  World& world_;
+  Session& lane_;
+  StreamState& state_;
+  const StreamEpoch epoch_;
+  /// For messages that a move or a restart had only buffered. Their times precede those of `epoch_`.
+  StreamStamp recovered_;
+  StreamTime clock_ = 0;  ///< the next message is later
+  IdsBeforeFailure recent_ids_;
+
+  StreamIndex index_;
+  std::map<StreamEpoch, Indexed> indexed_;
+  bool is_indexed_ = false;
+  RowNumber scanned_row_ = 0;
+  std::optional<RowNumber> last_row_to_scan_;
+  StreamTime newest_ = 0;
+  StreamStamp tip_;
+  StreamTime trimmed_until_ = 0;
+
+  bool is_caching_ = false;
+  std::deque<StreamMessage> cache_;
+  std::size_t cache_bytes_ = 0;
+  StreamStats totals_;
+};
+
+}  // namespace meshmq::broker

@@ -1,0 +1,74 @@
+#pragma once
+// The protocol between a stream's worker and the workers of its readers: docs/wire/streams-v1.md.
+
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "broker/contract/settings/paging.hpp"
+#include "broker/queues/lease_signals.hpp"
+#include "broker/streams/stream_record.hpp"
+
+namespace meshmq::broker {
+
+/// Unique in the cluster.
+using ReaderId = std::uint64_t;
+
+/// How far a reader has come, and in which version of the history.
+struct StreamPosition {
+  StreamTime after = 0;
+  std::uint64_t revision = 0;
+  StreamStamp tip{};  ///< the newest committed record at that moment
+};
+
+/// Asks for the next page. It holds the reader's whole state, so any owner can answer, and it may be
+/// repeated.
+struct StreamFetch {
+  std::string filter{};
+  StreamPosition position{};
+  PageSize room{};  ///< empty: it only confirms the last page
+  /// Set for an operator's query, which does not wait for new messages.
+  std::optional<StreamTime> until{};
+};
+
+struct StreamPage {
+  /// The numbers are on the wire.
+  enum class Status : std::uint8_t {
+    more = 0,
+    at_end = 1,
+    not_here = 2,
+    too_many_readers = 3,
+    diverged = 4,  ///< to continue could skip or repeat messages
+  };
+
+  Status status = Status::more;
+  StreamPosition position{};
+  std::vector<StreamMessage> records{};
+};
+
+struct StreamDetach {};
+
+struct StreamSignal {
+  WorkerAddress peer{};  ///< the receiver or, once it has arrived, the sender
+  std::string lane{};
+  ReaderId reader = 0;
+  /// The number of pages that the reader has accepted. Page 0 has no records, and fixes its position.
+  std::uint64_t sequence = 0;
+  std::variant<StreamDetach, StreamFetch, StreamPage> what{};
+};
+
+/// Carries signals to workers in order. They may be lost.
+class StreamPort {
+ public:
+  virtual ~StreamPort() = default;
+  /// See LeasePort::locate().
+  virtual std::optional<WorkerAddress> locate(std::string_view lane, std::uint32_t attempt) = 0;
+  virtual void send(StreamSignal signal, Now now) = 0;
+};
+
+/// The payload of a control message. Its publisher is the lane.
+std::string encode_stream_signal(const StreamSignal& signal, std::uint16_t sender, WallMillis now);
+std::optional<StreamSignal> decode_stream_signal(const mqtt::Message& message, WallMillis now);
+
+}  // namespace meshmq::broker

@@ -1,0 +1,48 @@
+#pragma once
+// What the control thread and the workers tell each other about streams.
+
+#include <map>
+#include <string>
+#include <variant>
+
+#include "broker/contract/streams/stream_catalog.hpp"
+#include "broker/contract/streams/stream_reports.hpp"
+#include "node/contract/messages.hpp"
+
+namespace meshmq::node {
+
+struct StreamsChanged {
+  broker::StreamCatalogPtr catalog;
+  bool serving = false;  ///< see broker::LocalStreams::set_serving()
+};
+struct StreamSpaceChanged {
+  std::uint64_t bytes = 0;  ///< for each stream
+};
+struct OpenStreamLane {
+  std::string lane;
+};
+struct DiscardStreamLane {
+  std::string lane;
+};
+struct ReadStream {
+  OperationId operation;
+  broker::StreamQuery query;
+};
+struct StreamCommand {
+  std::variant<StreamsChanged, StreamSpaceChanged, OpenStreamLane, DiscardStreamLane, ReadStream> what;
+};
+
+/// All lanes of streams on one worker.
+struct StreamLanesListed {
+  WorkerIndex worker;
+  std::map<std::string, broker::StreamStats> lanes;
+};
+struct StreamRead {
+  OperationId operation;
+  Result<broker::StreamExcerpt> excerpt;
+};
+struct StreamReport {
+  std::variant<StreamLanesListed, StreamRead> what;
+};
+
+}  // namespace meshmq::node

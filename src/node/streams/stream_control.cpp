@@ -1,0 +1,204 @@
+#include "node/streams/stream_control.hpp"
+
+#include <fmt/format.h>
+
+#include "broker/contract/ports/home_worker.hpp"
+#include "cluster/cluster.hpp"
+#include "node/sessions/directory/session_directory.hpp"
+#include "node/sessions/store/store_limit.hpp"
+#include "node/streams/stream_space.hpp"
+
+namespace meshmq::node {
+
+namespace {
+
+/// Any node creates a lane that is missing for this long, in case the first choice does not.
+constexpr Duration stream_creation_wait = std::chrono::seconds(2);
+/// Within PeerCalls::answer_wait.
+constexpr Duration stream_route_wait = std::chrono::seconds(4);
+/// A worker that is shutting down does not answer.
+constexpr Duration stream_read_wait = std::chrono::seconds(6);
+constexpr Duration stream_trimmed_alarm_time = std::chrono::minutes(5);
+constexpr Duration stream_clock_tolerance = std::chrono::minutes(1);
+
+}  // namespace
+
+// ---------------------------------------------------------------- workers
+
+void StreamControl::tell_home_of(std::string_view lane, StreamCommand command) {
+  context_.ports.to_worker(broker::home_worker(lane, context_.config.workers),
+                           ToWorkerStreams{std::make_shared<const StreamCommand>(std::move(command))});
+}
+
+void StreamControl::tell_all(StreamCommand command) {
+  tell_workers(context_.ports, context_.config.workers,
+               ToWorkerStreams{std::make_shared<const StreamCommand>(std::move(command))});
+}
+
+void StreamControl::write_rows(Now now) {
+  if (!declarations_.was_used()) return;
+  divide_space();
+  if (told_.catalog == declarations_.catalog() && told_.serving == context_.is_ready()) return;
+  told_ = {declarations_.catalog(), context_.is_ready()};
+  tell_all({told_});
+  context_.store_limit.set_has_streams(!catalog().all().empty());
+  create_missing_lanes(now);
+}
+
+void StreamControl::handle(ToControlStreams& m, Now now) {
+  if (auto* listed = std::get_if<StreamLanesListed>(&m.report->what)) return take_lanes(*listed, now);
+  StreamRead& answer = *std::get_if<StreamRead>(&m.report->what);
+  const auto asked = operations_.extract(answer.operation);
+  if (!asked) return;
+  context_.ports.operation_done(answer.operation, answer.excerpt.map([&](broker::StreamExcerpt& excerpt) {
+    *asked.mapped().excerpt = std::move(excerpt);
+  }));
+}
+
+void StreamControl::take_lanes(StreamLanesListed& listed, Now now) {
+  auto& known = lanes_[listed.worker];
+  for (const auto& [lane, figures] : listed.lanes) {
+    if (figures.trimmed + figures.skipped > known[lane].trimmed + known[lane].skipped)
+      shortened_at_[lane] = now.mono;
+  }
+  known = std::move(listed.lanes);
+}
+
+std::map<std::string, broker::StreamStats> StreamControl::stats() const {
+  std::map<std::string, broker::StreamStats> all;
+  for (const auto& [worker, lanes] : lanes_) {
+    for (const auto& [lane, figures] : lanes) {
+      if (const broker::DeclaredStream* stream = catalog().of_lane(lane)) all[stream->name] = figures;
+    }
+  }
+  return all;
+}
+
+void StreamControl::tick(Now now) {
+  finish_operations(now);
+  if (!context_.is_ready()) return;
+  set_alarms(declarations_.reconcile(now), now);
+  create_missing_lanes(now);
+  discard_obsolete_lanes();
+  if (!started_) advance_start(now);
+}
+
+// ---------------------------------------------------------------- operators
+
+void StreamControl::await_route(OperationId operation, std::string name) {
+  operations_[operation] = {stream_route_wait, std::move(name)};
+}
+
+void StreamControl::read(OperationId operation, broker::StreamQuery query,
+                         std::shared_ptr<broker::StreamExcerpt> excerpt) {
+  operations_[operation] = {stream_read_wait, {}, std::move(excerpt)};
+  const std::string lane = query.lane;
+  tell_home_of(lane, {ReadStream{operation, std::move(query)}});
+}
+
+/// The stream's own node also waits for its first figures, which the response to a declaration shows.
+bool StreamControl::is_routed(std::string_view name) const {
+  const broker::DeclaredStream* stream = told_.catalog ? told_.catalog->find(name) : nullptr;
+  if (stream == nullptr || !has_route_(stream->lane)) return false;
+  return !context_.directory.has_session(stream->lane) || stats().contains(stream->name);
+}
+
+void StreamControl::finish_operations(Now now) {
+  for (auto& [id, one] : operations_) one.deadline = one.deadline.value_or(now.mono + one.wait);
+  std::erase_if(operations_, [&](const auto& item) {
+    Result<void> result;
+    if (!is_routed(item.second.awaited_route)) {
+      if (now.mono < item.second.deadline) return false;
+      result = fail(Errc::timed_out, "the stream did not respond");
+    }
+    context_.ports.operation_done(item.first, result);
+    return true;
+  });
+}
+
+// ---------------------------------------------------------------- lanes
+
+void StreamControl::create_missing_lanes(Now now) {
+  auto earlier = std::exchange(missing_since_, {});
+  if (!told_.serving || context_.is_leaving()) return;
+  for (const auto& [name, stream] : told_.catalog->all()) {
+    if (!context_.directory.holders(stream.lane).empty()) continue;
+    const TimePoint since = missing_since_[stream.lane] =
+        earlier.try_emplace(stream.lane, now.mono).first->second;
+    if (is_first_choice_for(stream.lane) || since + stream_creation_wait <= now.mono)
+      tell_home_of(stream.lane, {OpenStreamLane{stream.lane}});
+  }
+}
+
+bool StreamControl::is_first_choice_for(const std::string& lane) const {
+  std::vector<std::string> nodes = context_.cluster.available_peers();
+  nodes.push_back(context_.config.name);
+  std::ranges::sort(nodes);
+  return nodes[hash_bytes(lane) % nodes.size()] == context_.config.name;
+}
+
+void StreamControl::discard_obsolete_lanes() {
+  for (const auto& [worker, lanes] : lanes_) {
+    for (const auto& [lane, figures] : lanes) {
+      if (declarations_.is_obsolete(lane)) tell_home_of(lane, {DiscardStreamLane{lane}});
+    }
+  }
+}
+
+void StreamControl::advance_start(Now now) {
+  if (start_deadline_ == TimePoint{}) start_deadline_ = now.mono + context_.config.start_wait;
+  const auto is_settled = [this](const auto& item) {
+    return catalog().find(item.first) == nullptr || is_routed(item.first);
+  };
+  started_ = start_deadline_ <= now.mono || std::ranges::all_of(context_.config.streams, is_settled);
+}
+
+// ---------------------------------------------------------------- space
+
+/// Sizes come with the journal's batches. Older figures would count trimmed messages as those of sessions,
+/// and so cause further trimming.
+void StreamControl::handle(const JournalChanges& m, Now) {
+  if (m.batch->stream_bytes.empty() && sizes_.empty()) return;
+  for (const std::uint64_t bytes : std::exchange(sizes_[m.worker], m.batch->stream_bytes))
+    stored_bytes_ -= bytes;
+  for (const std::uint64_t bytes : m.batch->stream_bytes) stored_bytes_ += bytes;
+  if (m.batch->stream_bytes.empty()) sizes_.erase(m.worker);
+}
+
+void StreamControl::divide_space() {
+  std::uint64_t space = UINT64_MAX;
+  if (const auto room = sizes_.empty() ? std::nullopt : context_.store_limit.room_for_streams()) {
+    std::vector<std::uint64_t> all;
+    for (const auto& [worker, sizes] : sizes_) all.insert(all.end(), sizes.begin(), sizes.end());
+    space = space_per_stream(std::move(all), *room);
+  }
+  if (std::max(space, space_) - std::min(space, space_) <= space / 32) return;
+  space_ = space;
+  tell_all({StreamSpaceChanged{space}});
+}
+
+// ---------------------------------------------------------------- alarms
+
+void StreamControl::set_alarms(const std::map<std::string, std::string>& conflicts, Now now) {
+  std::map<std::string, std::string> alarms;
+  for (const auto& [name, text] : conflicts) alarms[fmt::format("stream/{}/conflict", name)] = text;
+  std::erase_if(shortened_at_,
+                [&](const auto& item) { return item.second + stream_trimmed_alarm_time <= now.mono; });
+  for (const auto& [name, figures] : stats()) {
+    if (shortened_at_.contains(catalog().find(name)->lane))
+      alarms[fmt::format("stream/{}/trimmed", name)] = fmt::format(
+          "stream {} has lost history for lack of space: see node.session_store_max, and the free space in "
+          "node.data_dir here and on the replica node",
+          name);
+    if (figures.last_ts > broker::stream_time(now.wall + stream_clock_tolerance.count()))
+      alarms[fmt::format("stream/{}/clock", name)] =
+          fmt::format("the times in stream {} are more than a minute ahead of this node's clock", name);
+  }
+  for (const auto& [name, text] : alarms) context_.alarms.set(name, text, now);
+  for (const auto& [name, text] : alarms_) {
+    if (!alarms.contains(name)) context_.alarms.deactivate(name, now);
+  }
+  alarms_ = std::move(alarms);
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,80 @@
+#pragma once
+// The control thread's part of streams: their lanes, space, figures and alarms.
+
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "node/contract/control_part.hpp"
+#include "node/integration/integration_context.hpp"
+#include "node/streams/messages.hpp"
+#include "node/streams/stream_declarations.hpp"
+
+namespace meshmq::node {
+
+/// Thread rule: one owner.
+class StreamControl final : public ControlPart {
+ public:
+  StreamControl(IntegrationContext context, std::function<bool(std::string_view)> has_route)
+      : context_(std::move(context)),
+        has_route_(std::move(has_route)),
+        declarations_(context_.config, context_.tables, context_.writer) {}
+
+  /// A starting node accepts no clients before its configured streams store their messages.
+  bool delays_start() const { return !started_ && !context_.config.streams.empty(); }
+  StreamDeclarations& declarations() { return declarations_; }
+  const broker::StreamCatalog& catalog() const { return *declarations_.catalog(); }
+  /// By name, for the streams whose lanes are on this node; up to a tick old.
+  std::map<std::string, broker::StreamStats> stats() const;
+  /// Their part of JournalStore::message_bytes().
+  std::uint64_t stored_bytes() const { return stored_bytes_; }
+
+  // --- both end with ControlPorts::operation_done()
+  /// Waits until this node routes messages to the stream.
+  void await_route(OperationId operation, std::string name);
+  /// Works on any node.
+  void read(OperationId operation, broker::StreamQuery query, std::shared_ptr<broker::StreamExcerpt> excerpt);
+
+  void handle(ToControlStreams& m, Now now);
+  void handle(const JournalChanges& m, Now now);
+  void write_rows(Now now) override;
+  void tick(Now now) override;
+
+ private:
+  struct Operation {
+    Duration wait;
+    std::string awaited_route{};
+    std::shared_ptr<broker::StreamExcerpt> excerpt{};
+    std::optional<TimePoint> deadline{};  ///< set by the next tick
+  };
+
+  void tell_home_of(std::string_view lane, StreamCommand command);
+  void tell_all(StreamCommand command);
+  void take_lanes(StreamLanesListed& listed, Now now);
+  bool is_routed(std::string_view name) const;
+  void finish_operations(Now now);
+  void create_missing_lanes(Now now);
+  bool is_first_choice_for(const std::string& lane) const;
+  void discard_obsolete_lanes();
+  void advance_start(Now now);
+  void divide_space();
+  void set_alarms(const std::map<std::string, std::string>& conflicts, Now now);
+
+  const IntegrationContext context_;
+  const std::function<bool(std::string_view)> has_route_;
+  StreamDeclarations declarations_;
+  StreamsChanged told_;
+  bool started_ = false;
+  TimePoint start_deadline_{};
+  std::map<WorkerIndex, std::map<std::string, broker::StreamStats>> lanes_;
+  std::map<std::string, TimePoint> missing_since_;
+  std::map<OperationId, Operation> operations_;
+
+  std::map<WorkerIndex, std::vector<std::uint64_t>> sizes_;  ///< as of each worker's last journal batch
+  std::uint64_t stored_bytes_ = 0;
+  std::uint64_t space_ = UINT64_MAX;
+  std::map<std::string, TimePoint> shortened_at_;  ///< by lane
+  std::map<std::string, std::string> alarms_;
+};
+
+}  // namespace meshmq::node
