@@ -139,6 +139,7 @@ meshmq_e2e_test(browser/dashboard_names)
 meshmq_e2e_test(browser/dashboard_operating)
 meshmq_e2e_test(browser/dashboard_policy)
 meshmq_e2e_test(browser/dashboard_queues)
+meshmq_e2e_test(browser/dashboard_streams)
 meshmq_e2e_test(browser/dashboard_refusals)
 meshmq_e2e_test(browser/dashboard_rules)
 meshmq_e2e_test(browser/dashboard_sso)
@@ -229,6 +230,8 @@ meshmq_e2e_test(queues/queue_failover)
 meshmq_e2e_test(queues/queue_parking)
 meshmq_e2e_test(queues/queue_reports)
 meshmq_e2e_test(queues/queues threads)
+meshmq_e2e_test(streams/stream_access)
+meshmq_e2e_test(streams/streams threads)
 
 meshmq_e2e_test(rules/exhook)
 meshmq_e2e_test(rules/exhook_delayed)
@@ -292,6 +295,7 @@ set_tests_properties(e2e.databases e2e.discovery e2e.storage e2e.security_keys_b
 # The walk through every page is the longest test, and Chromium alone keeps a core busy.
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl e2e.dashboard_operating e2e.dashboard_queues
+                     e2e.dashboard_streams
                      e2e.dashboard_policy e2e.dashboard_sso e2e.dashboard_dynsec
                      e2e.dashboard_tasks e2e.dashboard_tree e2e.dashboard_refusals e2e.dashboard_usability
                      PROPERTIES PROCESSORS 2)

@@ -1006,6 +1006,42 @@ export interface components {
             redelivered: number;
             dropped: number;
         };
+        V5Stream: {
+            name?: string;
+            topic_filter?: string;
+            is_lastvalue?: boolean;
+            data_retention_period?: string | number;
+            limits?: components["schemas"]["V5StreamLimits"];
+            configured?: boolean;
+            stats?: components["schemas"]["V5StreamStats"];
+        };
+        V5StreamLimits: {
+            max_shard_message_count?: number | string;
+            max_shard_message_bytes?: number | string;
+        };
+        V5StreamMessage: {
+            ts: number;
+            topic: string;
+            qos: number;
+            payload: string;
+            payload_encoding: string;
+        };
+        V5StreamPage: {
+            data: components["schemas"]["V5StreamMessage"][];
+            next: number;
+            hasnext: boolean;
+        };
+        V5StreamStats: {
+            node: string;
+            messages: number;
+            bytes: number;
+            readers: number;
+            first_ts: number;
+            last_ts: number;
+            trimmed: number;
+            skipped: number;
+            overtaken: number;
+        };
         Failure: {
             code: number;
             message: string;

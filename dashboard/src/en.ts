@@ -4,6 +4,7 @@ import { enDynsec } from "./en_dynsec";
 import { enParams } from "./en_params";
 import { enPolicy } from "./en_policy";
 import { enQueues } from "./en_queues";
+import { enStreams } from "./en_streams";
 import { enTap } from "./en_tap";
 
 export const en = {
@@ -626,6 +627,7 @@ export const en = {
   ...enDynsec,
   ...enPolicy,
   ...enQueues,
+  ...enStreams,
   ...enTap,
   "params.defaults": "An empty field uses its default",
   "params.object": "A JSON object",

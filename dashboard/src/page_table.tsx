@@ -8,6 +8,7 @@ import {
   CircleUser,
   Clock,
   Database,
+  History,
   LayoutDashboard,
   ListChecks,
   ListOrdered,
@@ -44,6 +45,7 @@ import { Nodes } from "./pages/nodes";
 import { Overview } from "./pages/overview";
 import { Queues } from "./pages/queues/queues";
 import { Settings } from "./pages/settings";
+import { Streams } from "./pages/streams/streams";
 import { Subscriptions } from "./pages/subscriptions";
 import { Topics } from "./pages/topics";
 import { Trace } from "./pages/trace";
@@ -92,6 +94,7 @@ const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
       { to: "/tree", text: "nav.tree", icon: ListTree, view: TopicTreePage },
       { to: "/topics", text: "nav.topics", icon: RouteIcon, view: Topics },
       { to: "/queues", text: "nav.queues", icon: ListOrdered, view: Queues },
+      { to: "/streams", text: "nav.streams", icon: History, view: Streams },
       { to: "/retained", text: "nav.retained", icon: Database, view: Retained },
       { to: "/delayed", text: "nav.delayed", icon: Clock, view: Delayed },
       { to: "/tools", text: "nav.tools", icon: Wrench, view: Tools },

@@ -6,6 +6,7 @@ import { zhDynsec } from "./zh_dynsec";
 import { zhParams } from "./zh_params";
 import { zhPolicy } from "./zh_policy";
 import { zhQueues } from "./zh_queues";
+import { zhStreams } from "./zh_streams";
 import { zhTap } from "./zh_tap";
 
 export const zh: Record<keyof typeof en, string> = {
@@ -611,6 +612,7 @@ export const zh: Record<keyof typeof en, string> = {
   ...zhDynsec,
   ...zhPolicy,
   ...zhQueues,
+  ...zhStreams,
   ...zhTap,
   "params.defaults": "留空则使用默认值",
   "params.object": "JSON 对象",

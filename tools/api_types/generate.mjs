@@ -6,8 +6,8 @@ import openapiTS, { astToString } from "openapi-typescript";
 // Descriptions are left out, so that rewording one does not change the generated file.
 const withoutDescriptions = (key, value) => (key === "description" && typeof value === "string" ? undefined : value);
 const { openapi, info, components } = JSON.parse(await text(process.stdin), withoutDescriptions);
-// The dashboard uses /api/v5 only for queues and backlogs.
-const isUsed = ([name]) => !/^V5(?!Queue|Backlog)/.test(name);
+// The dashboard uses /api/v5 only for queues, streams and backlogs.
+const isUsed = ([name]) => !/^V5(?!Queue|Stream|Backlog)/.test(name);
 const schemas = Object.fromEntries(Object.entries(components.schemas).filter(isUsed));
 const types = await openapiTS({ openapi, info, components: { schemas } });
 

@@ -12,6 +12,7 @@ import { Chart } from "../../parts/chart";
 import { isTruncated, payloadText } from "../../payload";
 import type { Message } from "../../tap";
 import type { RetainedMessage } from "../../types";
+import { TopicHistory } from "../streams/topic_history";
 import type { TopicTree } from "./model";
 
 const LISTED_MAX = 8;
@@ -71,9 +72,18 @@ function History({ messages }: { messages: Message[] }) {
   );
 }
 
-export function Details({ tree, watch }: { tree: TopicTree; watch: (filter: string) => void }) {
+export function Details({
+  tree,
+  filter,
+  watch,
+}: {
+  tree: TopicTree;
+  filter: string;
+  watch: (filter: string) => void;
+}) {
   const t = useText();
   const node = tree.selected ?? tree.root;
+  const branch = tree.selected ? `${node.topic}/#` : filter;
   return (
     <Card title={tree.selected ? <Name>{node.topic || t("tree.emptyLevel")}</Name> : t("tree.all")}>
       <div className="stack" key={node.topic}>
@@ -86,12 +96,13 @@ export function Details({ tree, watch }: { tree: TopicTree; watch: (filter: stri
         />
         <History messages={tree.history} />
         {tree.selected ? (
-          <Button variant="default" onClick={() => watch(`${node.topic}/#`)}>
+          <Button variant="default" onClick={() => watch(branch)}>
             {t("tree.narrow")}
           </Button>
         ) : (
           <span className="hint">{t("tree.select")}</span>
         )}
+        <TopicHistory filter={node.last ? node.topic : branch} branch={branch} />
       </div>
     </Card>
   );

@@ -54,7 +54,7 @@ function LiveTree({
           </div>
           <Rows key={search} tree={tree} search={search} changed={changed} />
         </Card>
-        <Details tree={tree} watch={watch} />
+        <Details tree={tree} filter={filter} watch={watch} />
       </div>
     </>
   );
