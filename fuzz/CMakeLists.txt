@@ -70,6 +70,7 @@ meshmq_fuzzer(rule_sql DEPS meshmq_rule)
 meshmq_fuzzer(sparkplug DEPS meshmq_rule)
 meshmq_fuzzer(exhook DEPS meshmq_exhook)
 meshmq_fuzzer(journal DEPS meshmq_broker)
+meshmq_fuzzer(streams DEPS meshmq_broker)
 meshmq_fuzzer(jwt DEPS meshmq_broker meshmq_sasl fuzzed_jwt)
 meshmq_fuzzer(hocon DEPS meshmq_hocon)
 meshmq_fuzzer(emqx5_export DEPS meshmq_broker meshmq_erldist meshmq_hocon meshmq_sasl meshmq_compression

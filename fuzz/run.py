@@ -22,7 +22,7 @@ import tarfile
 HERE = pathlib.Path(__file__).resolve().parent
 NAMES = (
     "codec topics session proxy_header scram websocket erlang cluster_wire journal jwt hocon config rule_sql "
-    "emqx5_export exhook sparkplug"
+    "emqx5_export exhook sparkplug streams"
 ).split()
 INPUT_BYTES_MAX = 4096
 # Where long inputs only cost time.

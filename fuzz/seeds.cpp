@@ -7,6 +7,7 @@
 #include <iostream>
 #include <string>
 
+#include "broker/streams/stream_signals.hpp"
 #include "mqtt/encoder.hpp"
 #include "mqtt/testing/packet_generator.hpp"
 #include "protobuf/writer.hpp"
@@ -38,6 +39,15 @@ void add_packets(Seeds& seeds) {
       }
     }
   }
+}
+
+void add_streams(Seeds& seeds) {
+  seeds.add("streams", "$stream/log@-1h30m/+/b/#\nt/#\nt/\nt/a/b");
+  seeds.add("streams", "$stream/log@1798761600000000\n+/a/+\n\nt/a/b");
+  const auto record = broker::make_stream_record(*mqtt::Message::make({.topic = "t", .expiry_s = 9}), {1, 2});
+  seeds.add("streams", encode_stream_signal(broker::StreamSignal{.what = broker::StreamFetch{"t/#"}}, 0, 0));
+  seeds.add("streams", encode_stream_signal(
+                           broker::StreamSignal{.what = broker::StreamPage{.records = {{2, record}}}}, 0, 0));
 }
 
 void add_topics(Seeds& seeds) {
@@ -192,6 +202,7 @@ int main(int argc, char** argv) {
   meshmq::fuzz::Seeds seeds(argv[1]);
   meshmq::fuzz::add_packets(seeds);
   meshmq::fuzz::add_topics(seeds);
+  meshmq::fuzz::add_streams(seeds);
   meshmq::fuzz::add_sessions(seeds);
   meshmq::fuzz::add_front(seeds);
   meshmq::fuzz::add_scram(seeds);

@@ -85,6 +85,7 @@ meshmq_sim_test(exclusive SEEDS 20 OPTIONS --exclusive FIXED 34 159 228 746 1244
 meshmq_sim_test(order SEEDS 5 OPTIONS --order)
 meshmq_sim_test(hanging SEEDS 60 OPTIONS --hanging)
 meshmq_sim_test(parking SEEDS 100 OPTIONS --parking)
+meshmq_sim_test(streams SEEDS 24 OPTIONS --streams)
 meshmq_sim_test(openings SEEDS 20 OPTIONS --openings FIXED 90)
 meshmq_sim_test(deletions SEEDS 20 OPTIONS --deletions)
 meshmq_sim_test(backends SEEDS 20 OPTIONS --backends)

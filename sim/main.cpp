@@ -21,6 +21,7 @@
 #include "sim/scenarios/openings.hpp"
 #include "sim/scenarios/parking.hpp"
 #include "sim/scenarios/rights.hpp"
+#include "sim/scenarios/streams.hpp"
 #include "sim/simulation.hpp"
 
 namespace {
@@ -37,6 +38,7 @@ struct Scenarios {
   bool deletions = false;
   bool hanging = false;
   bool parking = false;
+  bool streams = false;
   bool backends = false;
   bool rights = false;
   bool combined = false;
@@ -60,6 +62,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.deletions) return Deletions(seed, options.verbose).run();
   if (scenarios.hanging) return Hanging(seed, options.verbose).run();
   if (scenarios.parking) return run_parking(seed, options.verbose);
+  if (scenarios.streams) return run_streams(seed, options.verbose);
   if (scenarios.rights) return run_rights(seed, options.verbose);
   if (scenarios.backends) return run_backends(seed, options.verbose);
   if (scenarios.order) return Order(seed, options.verbose).run();
@@ -104,6 +107,7 @@ void add_other_modes(CLI::App& app, Scenarios& scenarios) {
   app.add_flag("--deletions", scenarios.deletions, "rows are deleted, and old disks come back");
   app.add_flag("--hanging", scenarios.hanging, "a node stands still while clients subscribe elsewhere");
   app.add_flag("--parking", scenarios.parking, "some keys of a queue and a sink are stuck");
+  app.add_flag("--streams", scenarios.streams, "clients read a stream through moves, crashes and partitions");
   app.add_flag("--rights", scenarios.rights, "rights are withdrawn and restored while sessions move");
   app.add_flag("--backends", scenarios.backends, "a backend of access is slow, dies and comes back");
 }
