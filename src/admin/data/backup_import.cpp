@@ -14,6 +14,7 @@
 #include "admin/data/import_row.hpp"
 #include "admin/data/queue_data.hpp"
 #include "admin/data/rule_data.hpp"
+#include "admin/data/stream_data.hpp"
 #include "admin/dynsec/file.hpp"
 #include "admin/operations/acl.hpp"
 #include "node/access/access_admin.hpp"
@@ -53,6 +54,7 @@ class Import final : public RowImport {
     now_ = now;
     section_ = section;
     if (section == "queues") return import_queues(context_, boost::json::array(1, row.value), now, report_);
+    if (section == "streams") return import_stream(context_, row.value, now, report_);
     if (const auto it = definitions_.find(section); it != definitions_.end())
       return it->value().get_array().push_back(row.value);
     passed_over_ = false;

@@ -46,6 +46,8 @@ struct IntegrationCommand;
 struct IntegrationReport;
 struct QueueCommand;
 struct QueueReport;
+struct StreamCommand;
+struct StreamReport;
 
 using broker::Token;
 using broker::WorkerIndex;
@@ -285,6 +287,10 @@ struct QuotaUsed {
   WorkerIndex worker;
   std::shared_ptr<const broker::QuotaUse> use;
 };
+/// See node/streams/messages.hpp.
+struct ToControlStreams {
+  std::shared_ptr<StreamReport> report;
+};
 /// See node/queues/messages.hpp.
 struct ToControlQueues {
   std::shared_ptr<QueueReport> report;
@@ -293,17 +299,19 @@ struct ToControlQueues {
 struct ToControlIntegration {
   std::shared_ptr<IntegrationReport> report;
 };
-using ToControl = OneOf<
-    SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased, RetainRequest,
-    DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>, std::unique_ptr<AdmitRequest>,
-    AdmitMore, AdmitNoMore, AdmitAbandoned, ClientFlapping, AccessReviewed, SessionClaim, SessionUnclaimed,
-    SessionRegistered, SessionReleased, SessionExported, SessionImported, SessionRelay, SessionAdopted,
-    SessionDescribed, SessionExpected, BoundClaim, BindingChecked, FlushBarrierPassed, FlushBarrierWanted,
-    WillLeft, WillDropped, SentAway, ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges,
-    JournalStored, WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier,
-    LongQueuesListed, BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
-    HintsHandedOver, HintsHeld, GroupsDrained, MovableSessions, QuotaUsed, SubscriberGone, SessionMeasured,
-    FullBuffers, InvariantViolated, ToControlIntegration, ToControlQueues, std::unique_ptr<CommandRequest>>;
+using ToControl =
+    OneOf<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased, RetainRequest,
+          DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
+          std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, AdmitAbandoned, ClientFlapping,
+          AccessReviewed, SessionClaim, SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported,
+          SessionImported, SessionRelay, SessionAdopted, SessionDescribed, SessionExpected, BoundClaim,
+          BindingChecked, FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped, SentAway,
+          ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
+          WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
+          BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
+          HintsHandedOver, HintsHeld, GroupsDrained, MovableSessions, QuotaUsed, SubscriberGone,
+          SessionMeasured, FullBuffers, InvariantViolated, ToControlIntegration, ToControlQueues,
+          ToControlStreams, std::unique_ptr<CommandRequest>>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -540,6 +548,9 @@ struct SessionRestore {
 };
 /// All sessions have been sent.
 struct RestoreEnd {};
+struct ToWorkerStreams {
+  std::shared_ptr<const StreamCommand> command;
+};
 struct ToWorkerQueues {
   std::shared_ptr<const QueueCommand> command;
 };
@@ -559,6 +570,6 @@ using ToWorker =
           ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, RepeatReplay, DrainGroups,
           ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus,
           HandOverHints, FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed,
-          ToWorkerIntegration, ToWorkerQueues, CommandsDone>;
+          ToWorkerIntegration, ToWorkerQueues, ToWorkerStreams, CommandsDone>;
 
 }  // namespace meshmq::node

@@ -30,6 +30,11 @@ class StoreLimit final : public ControlPart {
   /// Whether a page of another node's backlog leaves the disk margin free, here and on the replica nodes.
   bool admits_page(std::size_t bytes);
   std::uint64_t refused_pages() const { return refused_pages_; }
+  /// Whether the cluster has a stream.
+  void set_has_streams(bool any) { has_streams_ = any; }
+  /// How much this node's streams may grow or, if negative, must shrink, so that they cause no refusal and no
+  /// eviction. Nothing: there is no limit.
+  std::optional<std::int64_t> room_for_streams() const;
   void handle(LongQueuesListed& m, Now now);
   FrameOwner frames() const override { return FrameOwner::store_limit; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
@@ -66,6 +71,7 @@ class StoreLimit final : public ControlPart {
   Pressure pressure_;
   bool drops_qos0_ = false;   ///< as the workers know it
   bool any_refused_ = false;  ///< on behalf of any node
+  bool has_streams_ = false;
   TimePoint next_look_{};
   std::uint64_t refused_pages_ = 0;
   bool refuses_pages_ = false;
