@@ -62,6 +62,7 @@
 #include "server/system/unpredictable.hpp"
 #include "server/wiring/sink_wiring.hpp"
 #include "server/wiring/status_line.hpp"
+#include "server/wiring/worker_totals.hpp"
 
 namespace meshmq::server {
 
@@ -169,9 +170,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   void handle(std::vector<node::ToControl>& batch);
   void tick(std::chrono::microseconds late);
   void sample();
-  std::vector<std::uint64_t> turns() const;
-  std::size_t connections() const;
-  std::string service_status() const { return status_line(*context_, connections()); }
+  std::string service_status() const { return status_line(*context_, connections_of(worker_pointers_)); }
   void reload();
   void shut_down();
   void stop_when_quiet(std::chrono::steady_clock::time_point deadline);
@@ -214,7 +213,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   SinkWiring sinks_{io_, shell_, config_.node.name, log_};
   HookWiring hooks_{io_, shell_, worker_pointers_, log_};
   Management management_{io_, config_, log_};
-  ServiceManager service_{io_, [this] { return turns(); }, log_};
+  ServiceManager service_{io_, [this] { return turns_of(worker_pointers_); }, log_};
   Duration handover_wait_ = config_.node.handover_wait;  ///< can change at run time
   RuntimeConfig conf_;
   PinExchange pins_{config_, conf_, shell_, worker_pointers_, log_};
@@ -531,18 +530,6 @@ void NodeProcess::Impl::reload() {
   service_.ready(service_status());
 }
 
-std::vector<std::uint64_t> NodeProcess::Impl::turns() const {
-  std::vector<std::uint64_t> result;
-  for (const auto& worker : workers_) result.push_back(worker->stats().turns);
-  return result;
-}
-
-std::size_t NodeProcess::Impl::connections() const {
-  std::size_t sum = 0;
-  for (const auto& worker : workers_) sum += worker->stats().connections;
-  return sum;
-}
-
 // ---------------------------------------------------------------- stop
 
 void NodeProcess::Impl::shut_down() {
@@ -563,7 +550,7 @@ void NodeProcess::Impl::stop_when_quiet(std::chrono::steady_clock::time_point de
   drain_timer_.expires_after(drain_interval);
   drain_timer_.async_wait([this, deadline](error_code error) {
     if (error) return;
-    const std::size_t connections = this->connections();
+    const std::size_t connections = connections_of(worker_pointers_);
     // The core ends by itself, however long its sessions take.
     const bool late = std::chrono::steady_clock::now() >= deadline;
     const bool waits = !control_->stopped() || ((connections > 0 || links_ > 0) && !late);
