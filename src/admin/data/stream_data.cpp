@@ -26,8 +26,13 @@ void import_stream(Context& context, const boost::json::value& row, Now now, Imp
   const json::Value object = json::parse_json(boost::json::serialize(row)).value_or(json::Value());
   const std::string_view name = object["name"].text();
   const broker::QueueFields fields = queue_fields(object);
-  const Result<void> stored =
-      streams.find(name) ? streams.update(name, fields, now) : streams.create(fields, now);
+  const auto current = streams.find(name);
+  const auto is_same = [&](const broker::StreamDefinition& old) {
+    return broker::with_stream_fields(old, fields) == old;
+  };
+  const Result<void> stored = report.changes.apply("streams", name, compare_existing(current, is_same), [&] {
+    return current ? streams.update(name, fields, now) : streams.create(fields, now);
+  });
   if (!stored)
     return report.notes.push_back(fmt::format("streams, {}: skipped, {}", name, stored.error().message));
   ++report.imported["streams"];

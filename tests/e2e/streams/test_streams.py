@@ -87,6 +87,7 @@ class Managing(SceneTest):
         export, client = pathlib.Path(re.search(r"\S+\.json", node.ctl("data", "export").out)[0]), reader(node)
         api.call("v5_delete_stream", name="log", status=204)
         self.assertEqual(client.wait_closed(), 0x83)
+        self.assertIn("Would add in streams (1): log", node.ctl("data", "import", export.name, "--dry-run").out)
         api.call("v5_get_stream", name="log", status=404)
         node.ctl("data", "import", export.name)
         eventually_equal(lambda: api.call("v5_list_streams")["data"], [declared], "the same stream, empty")
