@@ -261,7 +261,7 @@ class RedisConnection final : public Connection {
   Result<void> check_master(std::chrono::milliseconds age_max, bool may_switch) {
     if (!has_sentinels() || Sentinels::Clock::now() < polled_at_ + age_max) return {};
     polled_at_ = Sentinels::Clock::now();
-    const std::optional<Sentinels::View> view = sentinels_.poll();
+    const std::optional<Sentinels::View> view = sentinels_.poll(home_);
     if (!view || (!view->is_being_replaced && view->master.text() == home_.text())) return {};
     if (view->is_being_replaced || !may_switch)
       return fail(Errc::unreachable, "Sentinel is replacing the master " + home_.text());

@@ -1,6 +1,8 @@
 #include "db/sentinels.hpp"
 
+#include <algorithm>
 #include <cstdlib>
+#include <tuple>
 
 namespace meshmq::db {
 
@@ -74,27 +76,45 @@ Result<Sentinels::View> Sentinels::view_of(const Server& sentinel, Link& link) {
   });
 }
 
-std::optional<Sentinels::View> Sentinels::poll() {
-  std::optional<View> newest;
-  for (std::size_t i = 0; i < links_.size(); ++i) {
-    Link& link = links_[i];
-    if (Clock::now() < link.retry_at) continue;
-    Result<View> view;
-    const auto query = [&] {
-      view = view_of(options_.servers[i], link);
-      if (!view) link.client.reset();
-      return view.map([](const View&) {});
-    };
-    const Duration limit = std::min(sentinel_timeout, network_.time_left() / 4);
-    // An idle connection may have been closed.
-    const bool reused = link.client.has_value();
-    if (!network_.within(limit, query) && (!reused || !network_.within(limit, query))) {
-      link.retry_at = Clock::now() + sentinel_retry_interval;
-    } else if (view->epoch > epoch_ || (view->epoch == epoch_ && (!newest || view->is_being_replaced))) {
-      epoch_ = view->epoch;
-      newest = *view;
-    }
+/// Returns whether the Sentinel has responded.
+bool Sentinels::refresh(const Server& sentinel, Link& link) {
+  if (Clock::now() < link.retry_at) return false;
+  Result<View> view = View{};
+  const auto query = [&] {
+    view = view_of(sentinel, link);
+    if (!view) link.client.reset();
+    return view.map([](const View&) {});
+  };
+  const Duration limit = std::min(sentinel_timeout, network_.time_left() / 4);
+  // An idle connection may have been closed.
+  const bool reused = link.client.has_value();
+  if (!network_.within(limit, query) && (!reused || !network_.within(limit, query))) {
+    link.retry_at = Clock::now() + sentinel_retry_interval;
+    return false;
   }
+  // Sentinels that have lost their configuration count epochs from 0 again.
+  if (link.view && view->epoch < link.view->epoch) epoch_ = 0;
+  if (link.view && view->master.text() != link.view->master.text()) link.switched_at = Clock::now();
+  link.view = *view;
+  return true;
+}
+
+std::optional<Sentinels::View> Sentinels::poll(const Server& current) {
+  std::vector<const Link*> responding;
+  for (std::size_t i = 0; i < links_.size(); ++i) {
+    if (refresh(options_.servers[i], links_[i])) responding.push_back(&links_[i]);
+  }
+  if (responding.empty()) return std::nullopt;
+  // Within an epoch, a Sentinel that has always named another master is stale.
+  const auto rank = [&](const Link* link) {
+    return std::tuple(link->view->epoch, link->switched_at, link->view->master.text() == current.text());
+  };
+  View newest = *std::ranges::max(responding, {}, rank)->view;
+  if (newest.epoch < epoch_) return std::nullopt;
+  epoch_ = newest.epoch;
+  newest.is_being_replaced = std::ranges::any_of(responding, [&](const Link* link) {
+    return link->view->is_being_replaced && link->view->master.text() == newest.master.text();
+  });
   return newest;
 }
 
