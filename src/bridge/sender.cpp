@@ -106,6 +106,10 @@ std::optional<rule::BatchResult> Sender::take_result() {
   const auto later =
       result_.outcomes.begin() + static_cast<std::ptrdiff_t>(deferred_.value_or(batch_.size()));
   std::replace(later, result_.outcomes.end(), Outcome::written, Outcome::retry);
+  if (deferred_) {
+    const auto& record = batch_[*deferred_].record;
+    result_.rejections.push_back({*deferred_, result_.error, record ? describe(record->publish) : "{}"});
+  }
   batch_.clear();
   return std::move(result_);
 }

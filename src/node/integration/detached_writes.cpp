@@ -43,7 +43,7 @@ DetachedWrites::Part DetachedWrites::split(Detached& detached, rule::BatchResult
   }
   std::map<std::size_t, const rule::BatchResult::Rejection*> reasons;
   for (const rule::BatchResult::Rejection& why : result.rejections) reasons.emplace(why.index, &why);
-  Part part{.write = detached.write, .result = {.error = result.error}};
+  Part part{.write = detached.write, .result = {.error = result.error, .pause = result.pause}};
   for (Held& one : detached.held) {
     if (running.contains(one.key)) continue;
     detached.keys.erase(one.key);

@@ -49,6 +49,8 @@ void LaneTriage::start_over() {
   blocking_.reset_times();
   divisions_[0] = divisions_[1] = {};
   retry_now();
+  evidence_.key_pauses = 0;
+  if (std::exchange(has_paused_keys_, false)) recall(blocking_.select({}));
 }
 
 bool LaneTriage::is_failing() const {
@@ -276,7 +278,10 @@ void LaneTriage::detach(rule::BatchResult result) {
 
 void LaneTriage::settle_detached(TimePoint now) {
   while (std::optional<DetachedWrites::Part> part = detached_.take_ended(entries_)) {
-    if (part->indexes.empty()) continue;
+    if (part->indexes.empty()) {
+      pause(part->result.pause, {}, now);
+      continue;
+    }
     const LaneWrite last = std::exchange(write_, part->write);
     writing_ = std::move(part->indexes);
     const bool has_parked = apply(std::move(part->result), now);
@@ -318,6 +323,7 @@ bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
   std::ranges::sort(result.rejections, {}, &rule::BatchResult::Rejection::index);
   auto why = result.rejections.begin();
   Blocked blocked;
+  std::set<broker::OrderingKey> limited;
   // Such a write ends early, which says nothing about its other records.
   const bool is_partial = !result.rejections.empty() && std::ranges::any_of(result.outcomes, may_block_key) &&
                           std::ranges::count(result.outcomes, rule::Outcome::written) != 0;
@@ -326,6 +332,10 @@ bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
     const rule::Outcome outcome = result.outcomes[i];
     while (why != result.rejections.end() && why->index < i) ++why;
     const bool is_explained = why != result.rejections.end() && why->index == i;
+    if (is_explained && outcome == rule::Outcome::overloaded && !result.refusal)
+      limited.insert(rule::order_of(*entry.record));
+    // A bridge names the record that its others wait for, so that an operator can skip it.
+    if (is_explained && outcome == rule::Outcome::retry) blocking_.note(*entry.record, *why);
     if (outcome == rule::Outcome::written) {
       note_success(entry, now);
     } else if (outcome == rule::Outcome::overloaded && !is_explained) {
@@ -342,6 +352,7 @@ bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
   if (!blocked.empty() && !write_.of_retries && evidence_.success < write_.began && backoff_ == backoff_max)
     block_untried(blocked);
   if (!blocked.empty()) park(blocked, now);
+  pause(result.pause, limited, now);
   return !blocked.empty() || (is_partial && !write_.of_retries);
 }
 
@@ -449,6 +460,19 @@ void LaneTriage::park(const Blocked& blocked, TimePoint now) {
   }
   settled_.retried += requests.size();
   for (auto& [key, one] : requests) request(std::move(one));
+}
+
+/// Honors a Retry-After, which may be a limit of only the `keys` that the write has just parked.
+void LaneTriage::pause(Duration asked, const std::set<broker::OrderingKey>& keys, TimePoint now) {
+  if (asked == Duration(0)) return;
+  const Duration time = std::min<Duration>(asked, std::chrono::hours(1));
+  bool delays_keys = false;
+  for (broker::ParkRequest& one : settled_.parked) {
+    if (!one.delay || !keys.contains(one.key)) continue;
+    one.delay = std::max(*one.delay, time);
+    delays_keys = has_paused_keys_ = true;
+  }
+  evidence_.note_pause(write_, delays_keys, now + time);
 }
 
 void LaneTriage::request(broker::ParkRequest request) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -124,6 +125,7 @@ class LaneTriage {
   bool lacks_room(const mqtt::Message& record) const;
   void block_untried(Blocked& blocked) const;
   void park(const Blocked& blocked, TimePoint now);
+  void pause(Duration asked, const std::set<broker::OrderingKey>& keys, TimePoint now);
   void request(broker::ParkRequest request);
   void note_success(Entry& entry, TimePoint now);
   Duration patience_with(const Entry& entry) const;
@@ -133,7 +135,8 @@ class LaneTriage {
   void back_off(TimePoint& until, TimePoint now);
 
   SinkEvidence& evidence_;
-  std::vector<Entry> entries_;  ///< in the order of the lane
+  bool has_paused_keys_ = false;  ///< since start_over()
+  std::vector<Entry> entries_;    ///< in the order of the lane
   Settled settled_;
   KeyRetries retries_;
   DetachedWrites detached_;

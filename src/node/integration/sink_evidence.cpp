@@ -21,6 +21,7 @@ void SinkEvidence::note_success(const LaneEntry& entry, const LaneWrite& write, 
   }
   success_began = std::max(success_began, write.began);
   streak = 0;
+  key_pauses = 0;
   rejecting_since.reset();
   if (entry.failure) {
     const auto faulty = faulty_actions.find(rule::action_key(*entry.record));
@@ -47,6 +48,13 @@ void SinkEvidence::note_fault(const LaneEntry& entry, TimePoint now) {
   if (entry.failure->outcome != rule::Outcome::failed) return;
   FaultyAction& action = faulty_actions[rule::action_key(*entry.record)];
   action = {now + faulty_action_memory, rule::order_of(*entry.record), action.strikes + 1};
+}
+
+void SinkEvidence::note_pause(const LaneWrite& write, bool delays_keys, TimePoint until) {
+  if (!write.of_retries) ++key_pauses;
+  if (delays_keys && key_pauses <= key_pauses_max) return;
+  key_pauses = 0;
+  paused_until = std::max(paused_until, until);
 }
 
 bool SinkEvidence::has_known_fault(const mqtt::Message& record) const {

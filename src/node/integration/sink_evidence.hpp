@@ -14,6 +14,8 @@ namespace meshmq::node {
 struct SinkEvidence {
   /// More failures in a row than this are taken for a fault of the destination.
   static constexpr std::size_t streak_max = 10;
+  /// If more writes in a row than this are asked to pause, the limit is not one of single keys.
+  static constexpr unsigned key_pauses_max = 2;
 
   /// An action that has had records set aside for unclear errors.
   struct FaultyAction {
@@ -43,12 +45,16 @@ struct SinkEvidence {
   std::map<std::uint64_t, FaultyAction> faulty_actions{};
   /// Actions that have had a failing record, with the stamp of their last written one.
   std::map<std::uint64_t, std::uint64_t> action_success{};
+  unsigned key_pauses = 0;   ///< first attempts that were asked to pause since the last success
+  TimePoint paused_until{};  ///< no lane writes before then
 
   void note_success(const LaneEntry& entry, const LaneWrite& write, TimePoint now);
   /// Also sets the entry's failure.
   void note_failure(LaneEntry& entry, rule::Outcome outcome, rule::BatchResult::Rejection why, TimePoint now);
   /// The entry is being set aside for its failure.
   void note_fault(const LaneEntry& entry, TimePoint now);
+  /// The destination has asked for a pause. It stops all lanes, unless delaying single keys may be enough.
+  void note_pause(const LaneWrite& write, bool delays_keys, TimePoint until);
   /// Whether an unclear error of this record counts as a rejection: see FaultyAction.
   bool has_known_fault(const mqtt::Message& record) const;
 };

@@ -62,7 +62,7 @@ void SinkWriter::reopen_if_due(Now now) {
   if (!resource_) return context_.port->close(status_.id);
   connected_ = unreachable_ = false;
   context_.port->open(*resource_);
-  paused_until_ = now.mono;
+  evidence_.paused_until = now.mono;
   for (auto& [name, lane] : lanes_) lane.triage.start_over();
 }
 
@@ -132,7 +132,7 @@ void SinkWriter::write(LaneBatch batch, Now now) {
 
 void SinkWriter::advance(const std::string& name, Lane& lane, Now now) {
   lane.triage.set_aside_skipped();
-  if (!lane.given_up && !reopen_by_ && !draining_.contains(name) && now.mono >= paused_until_) {
+  if (!lane.given_up && !reopen_by_ && !draining_.contains(name) && now.mono >= evidence_.paused_until) {
     if (std::optional<SinkWrite> batch = lane.triage.next(now.mono)) send(name, *std::move(batch));
   }
   report_progress(name, lane, now);
@@ -147,7 +147,6 @@ void SinkWriter::send(const std::string& lane, SinkWrite batch) {
 }
 
 void SinkWriter::written(const std::string& lane, std::uint64_t serial, rule::BatchResult result, Now now) {
-  constexpr Duration pause_max = std::chrono::hours(1);
   Lane& state = lanes_.at(lane);
   const auto is_answered = [](rule::Outcome outcome) { return outcome != rule::Outcome::retry; };
   if (std::ranges::any_of(result.outcomes, is_answered)) connected_ = true;
@@ -159,11 +158,10 @@ void SinkWriter::written(const std::string& lane, std::uint64_t serial, rule::Ba
   if (std::ranges::find(result.outcomes, rule::Outcome::written) != result.outcomes.end())
     overload_pause_ = {};
   if (!result.error.empty() && std::ranges::count(result.outcomes, rule::Outcome::overloaded) != 0) {
-    if (now.mono >= paused_until_)
+    if (now.mono >= evidence_.paused_until)
       overload_pause_ = std::clamp(2 * overload_pause_, LaneTriage::backoff_min, LaneTriage::backoff_max);
-    result.pause = std::max(result.pause, overload_pause_);
+    evidence_.paused_until = std::max(evidence_.paused_until, now.mono + overload_pause_);
   }
-  paused_until_ = std::max(paused_until_, now.mono + std::min(result.pause, pause_max));
   state.triage.settle(serial, std::move(result), now.mono);
   reopen_if_due(now);
   advance(lane, state, now);
@@ -232,7 +230,7 @@ BlockingReply SinkWriter::handle(const BlockingRequest& request, Now now) {
     if (!lane.given_up) lane.triage.handle(request, reply);
   }
   if (request.action == BlockingRequest::Action::show) return reply;
-  if (reply.count != 0) paused_until_ = now.mono;
+  if (reply.count != 0) evidence_.paused_until = now.mono;
   if (reply.count != 0 && request.action == BlockingRequest::Action::skip)
     context_.log.warning("sink '{}': an operator has skipped {} records", status_.id, reply.count);
   tick(now);

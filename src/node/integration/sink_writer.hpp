@@ -102,7 +102,6 @@ class SinkWriter {
   SinkStatus status_;
   bool connected_ = false;
   bool unreachable_ = false;
-  TimePoint paused_until_{};
   Duration overload_pause_{0};
   std::optional<TimePoint> reopen_by_;
   TimePoint log_at_{};
