@@ -215,12 +215,13 @@ void AccessWiring::publish_acl_copy(Now now) {
   node::SharedSettings& settings = parts_.context.control.shared_settings();
   if (settings.value("acl_file").empty() || !access_.members_without_live_access().empty()) return;
   const auto loaded = parts_.acl.take_copy();
-  if (!loaded || loaded->first != settings.value("acl_file")) return;
-  const bool is_edited = record_loaded_acl(parts_.conf.current().data_dir, loaded->first, loaded->second);
+  if (!loaded || loaded->path != settings.value("acl_file")) return;
+  const bool is_edited =
+      record_loaded_acl(parts_.conf.current().data_dir, loaded->path, loaded->value) || loaded->is_edited;
   const std::string_view known = settings.value(config::Saved::acl_copy_key);
-  if (loaded->second == known || (!known.empty() && !is_edited)) return;
+  if (loaded->value == known || (!known.empty() && !is_edited)) return;
   parts_.shell.event([&](node::Control&) {
-    settings.put(config::Saved::acl_copy_key, loaded->second, {"node", "acl_file", parts_.context.name}, now);
+    settings.put(config::Saved::acl_copy_key, loaded->value, {"node", "acl_file", parts_.context.name}, now);
   });
 }
 

@@ -65,9 +65,11 @@ Result<std::size_t> AclSource::load() {
     log_.warning("{}", warning);
   if (const std::string warning = ineffective_rules(*file.rules); !warning.empty() && path_ != "none")
     log_.warning("{}", warning);
-  copy_.reset();
+  const std::optional<Copy> former = take_copy();
   if (!path_.empty() && access::is_acl_path(path_)) {
-    if (auto copy = make_acl_copy(path_)) copy_.emplace(path_, *std::move(copy));
+    if (auto copy = make_acl_copy(path_))
+      copy_ = {path_, *copy,
+               former && former->path == path_ && (former->is_edited || former->value != *copy)};
   }
   if (on_loaded) on_loaded(path_);
   return file.rules->size();

@@ -49,14 +49,19 @@ class AclSource {
   broker::AclRulesPtr own_rules() const { return own_rules_; }
   /// load() must follow.
   void configure(const config::Access& options) { options_ = options; }
-  /// Once after each load of a file: its path and its value for cluster.acl_copy.
-  std::optional<std::pair<std::string, std::string>> take_copy() { return std::exchange(copy_, {}); }
+  struct Copy {
+    std::string path;
+    std::string value;       ///< for cluster.acl_copy
+    bool is_edited = false;  ///< it differs from an earlier load that was not taken
+  };
+  /// Once after each load of a file.
+  std::optional<Copy> take_copy() { return std::exchange(copy_, {}); }
 
  private:
   config::Access options_;
   std::string path_;
   broker::AclRulesPtr own_rules_;
-  std::optional<std::pair<std::string, std::string>> copy_;
+  std::optional<Copy> copy_;
   bool had_rules_ = false;
   Logger log_;
   node::AccessAdmin* admin_ = nullptr;
