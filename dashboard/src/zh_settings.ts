@@ -607,6 +607,8 @@ export const zhSettings: Record<string, string> = {
     "遇到限制访问的 EMQX 5 multi_tenancy 设置时的处理方式：拒绝启动或发出警告",
   "With an EMQX 5 configuration, a certificate in etc/certs opens ports 8883 and 8084 even if MeshMQ's keys name the listeners on 1883 and 8083, as in the image":
     "使用 EMQX 5 配置时，即使 MeshMQ 的配置项已指定 1883 和 8083 上的监听器（如镜像中），etc/certs 中的证书也会打开 8883 和 8084 端口",
+  "Whether the listeners that an EMQX 5 configuration disables are listed and can be enabled":
+    "是否列出 EMQX 5 配置中已禁用的监听器并允许启用它们",
   "Evaluate rules that came with the login first, and acl_file where acl_order lists `file`":
     "先匹配登录时返回的规则，并在 acl_order 中 `file` 所在的位置匹配 acl_file",
   "Open this listener; disabling it disconnects its clients": "打开此监听器；禁用会断开其客户端",

@@ -62,7 +62,7 @@ std::string overview() {
   Node         status broker runtime vm listeners conf log modules plugins
   Cluster      cluster on-node data
   Clients      clients subscriptions banned
-  Messages     topics routes trie retainer delayed queues
+  Messages     topics routes trie retainer delayed queues streams
   Access       user clientid sasl auth acl authz admins mgmt
   Integration  rules rule-actions resources resource-types sinks bridges exhook
   Diagnosis    doctor alarms trace slow_subs topic_metrics audit support-bundle

@@ -87,6 +87,7 @@ std::vector<std::string> resolve_dry_run(std::vector<std::string> words) {
 bool only_reads(const std::vector<std::string>& words) {
   const Command* command = words.size() < 2 ? nullptr : find(words[0]);
   if (command == nullptr || command->read_only == "*" || is_dry_run(words)) return true;
+  if (words[0] == "data" && words[1] == "import") return std::ranges::count(words, "--dry-run") != 0;
   return std::ranges::any_of(split_list(command->read_only), [&](const std::string& form) {
     return begins_with_form(std::span(words).subspan(1), form);
   });
