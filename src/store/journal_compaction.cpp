@@ -38,7 +38,6 @@ StoredTotals stored_totals(const Rocks& rocks, rocksdb::ColumnFamilyHandle* fami
     totals.deletions += file->num_deletions;
   }
   totals.deletions += property_of(rocks, family, rocksdb::DB::Properties::kNumDeletesActiveMemTable);
-  totals.deletions += property_of(rocks, family, rocksdb::DB::Properties::kNumDeletesImmMemTables);
   return totals;
 }
 

@@ -60,15 +60,6 @@ void keep_compactions_small(rocksdb::ColumnFamilyOptions& options) {
   options.max_compaction_bytes = 4 * options.write_buffer_size;
 }
 
-/// Sessions rewrite a few small rows at a high rate, and an insert into a large memtable misses the CPU cache
-/// at every level. Small memtables are merged when they are flushed, so the files stay as large and as few.
-void split_memtables(rocksdb::ColumnFamilyOptions& options) {
-  constexpr int parts = 8;
-  options.write_buffer_size /= parts;
-  options.min_write_buffer_number_to_merge = parts;
-  options.max_write_buffer_number *= parts;
-}
-
 }  // namespace
 
 const std::shared_ptr<rocksdb::Cache>& block_cache() {
@@ -98,7 +89,6 @@ std::vector<rocksdb::ColumnFamilyDescriptor> families() {
        {rocksdb::kDefaultColumnFamilyName, std::string("rows"), std::string("sessions")})
     result.emplace_back(name, family_options());
   keep_compactions_small(result.front().options);
-  split_memtables(result.back().options);
   return result;
 }
 
