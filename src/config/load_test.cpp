@@ -576,9 +576,8 @@ TEST(ShippedFiles, AgreeWithTheSchema) {
     if (is_as_for_another_kind(key.key) || key.apply == backend_setting) continue;
     if (key.apply == rule_setting && key.key.find('*') != key.key.npos) continue;
     const bool numbered = key.key.starts_with("auth.") || key.key.starts_with("module.");
-    const char* const name = key.key.starts_with("queue.")    ? "jobs"
-                             : key.key.starts_with("stream.") ? "log"
-                                                              : "external";
+    const char* name = key.key.starts_with("queue.") ? "jobs" : "external";
+    if (key.key.starts_with("stream.")) name = "log";
     const std::string line = "\n" + instance_of(instance_of(key.key, numbered ? "1" : name), "1") + " = ";
     const std::string commented = "\n#" + line.substr(1);
     const bool there = text.find(line + std::string(key.fallback) + "\n") != std::string::npos ||

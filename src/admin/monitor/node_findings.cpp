@@ -85,8 +85,13 @@ void add_listener_findings(const Host& host, Findings& found) {
   found.push_back(std::move(finding));
 }
 
-void add_backup_findings(std::optional<Duration> age, Findings& found) {
+void add_backup_findings(Context& context, Now now, Findings& found) {
+  const std::optional<Duration> age = context.control.last_backup().age(now);
   if (!age) {
+    // A cluster that is being set up has nothing to lose yet.
+    if (context.control.stats().session_store_bytes == 0 &&
+        now.mono < context.started.mono + std::chrono::days(1))
+      return;
     found.push_back({"no_backup", Severity::advice, "the cluster has never been backed up",
                      "Run `meshmq_ctl data backup <Directory>` every day."});
   } else if (const auto days = std::chrono::floor<std::chrono::days>(*age).count(); days >= 2) {
@@ -143,7 +148,7 @@ Findings all_findings(Context& context, const std::vector<node::QueryReply>& rep
     std::ranges::move(context.diagnostics->checklist_findings(), std::back_inserter(found));
   add_alarm_findings(context, found);
   add_listener_findings(context.host, found);
-  add_backup_findings(context.control.last_backup().age(now), found);
+  add_backup_findings(context, now, found);
   add_client_findings(replies, found);
   if (const std::string why = context.not_ready_reason(); !why.empty()) {
     found.push_back({"not_ready", Severity::warning, "the node is not ready for clients: " + why,

@@ -136,6 +136,10 @@ class Backup(BackupTest):
     def test_all_nodes_know_its_age(self):
         first, second = self.scene.cluster(2, settings=MONITORED)
         self.assertEqual(gauge(second, "meshmq_last_backup_timestamp_seconds"), 0)
+        sleeper = first.client("sleeper", clean=False)
+        sleeper.subscribe("t", qos=1)
+        sleeper.disconnect()
+        first.client().publish("t", "worth keeping", qos=1)
         cure(first, "no_backup", "data", "backup", self.backup)
         first.ctl("data", "record-backup", str(int(time.time() - 3.5 * 86400) * 1000))
         self.assertIn("3 days old", found(second, "backup_overdue"))
