@@ -8,6 +8,7 @@
 
 #include "db/resp.hpp"
 #include "db/sentinels.hpp"
+#include "db/warning_source.hpp"
 
 namespace meshmq::db {
 
@@ -18,6 +19,12 @@ constexpr int redirections_max = 5;
 /// Sentinel promotes a replica no sooner than two ticks of its timer, about 100 ms, after a failover begins.
 constexpr std::chrono::milliseconds sentinel_poll_interval{20};
 constexpr std::chrono::milliseconds promotion_time_min{100};
+/// Sentinel looks once a second whether its promotion has succeeded, and only then names the new master.
+constexpr Duration announcement_time_max{3000};
+
+std::size_t replicas_in(const Reply& role) {
+  return role.items.size() > 2 ? role.items[2].items.size() : 0;
+}
 
 std::uint16_t short_number(std::string_view text) {
   std::uint16_t number = 0;
@@ -52,7 +59,7 @@ bool is_transient(const Reply& reply) {
   return std::ranges::any_of(codes, [&](const char* code) { return reply.is_error(code); });
 }
 
-class RedisConnection final : public Connection {
+class RedisConnection final : public Connection, public WarningSource {
  public:
   using Connection::Connection;
 
@@ -71,6 +78,12 @@ class RedisConnection final : public Connection {
     RespClient::Command command;
     for (const auto& word : query.arguments) command.push_back(word.value_or(""));
     return call(command).and_then(rows_of);
+  }
+
+  std::string_view warning() const override {
+    return failovers_are_hidden_ ? "a Sentinel denies SENTINEL MASTER, so a failover can lose records; allow "
+                                   "+sentinel|master in its ACL"
+                                 : "";
   }
 
   Result<void> ping() override {
@@ -181,6 +194,10 @@ class RedisConnection final : public Connection {
     auto replies = pipeline(server, rows);
     if (!replies) return error_of(replies);
     if (auto confirmed = await_replicas(server); !confirmed) return confirmed;
+    const auto moved = follow_hidden_failover();
+    if (!moved) return error_of(moved);
+    // The rows stay pending, so the caller writes them again, to the new master.
+    if (*moved) return {};
     if (auto current = check_master(promotion_time_min, false); !current) return current;
     Result<void> result;
     for (std::size_t i = 0; i < rows.size(); ++i) {
@@ -262,6 +279,7 @@ class RedisConnection final : public Connection {
     if (!has_sentinels() || Sentinels::Clock::now() < polled_at_ + age_max) return {};
     polled_at_ = Sentinels::Clock::now();
     const std::optional<Sentinels::View> view = sentinels_.poll(home_);
+    if (view) failovers_are_hidden_ = view->hides_failovers;
     if (!view || (!view->is_being_replaced && view->master.text() == home_.text())) return {};
     if (view->is_being_replaced || !may_switch)
       return fail(Errc::unreachable, "Sentinel is replacing the master " + home_.text());
@@ -271,12 +289,34 @@ class RedisConnection final : public Connection {
     });
   }
 
+  /// Without SENTINEL MASTER, the first sign of a failover is that the master has lost a replica. Returns
+  /// whether the Sentinels then name another master.
+  Result<bool> follow_hidden_failover() {
+    if (!failovers_are_hidden_) return false;
+    const auto role = demand(home_, {"ROLE"});
+    if (!role) return fail(Errc::unreachable, role.error().message);
+    if (std::exchange(replicas_, replicas_in(*role)) <= replicas_in(*role)) return false;
+    const std::string old_master = home_.text();
+    const Duration step = promotion_time_min;
+    const Duration reserve =
+        std::max(network().time_left() - announcement_time_max, network().time_left() / 4);
+    for (Duration waited{0}; waited < announcement_time_max && network().time_left() > reserve;
+         waited += step) {
+      if (const auto current = check_master({}, true); !current) return error_of(current);
+      if (home_.text() != old_master) return true;
+      // A wait without a descriptor is a pause that ends when the node stops.
+      (void)network().within(step, [this] { return network().wait(-1, 0); });
+    }
+    return false;
+  }
+
   Result<void> adopt(const Server& master) {
     home_ = master;
     const auto role = demand(home_, {"ROLE"});
     if (!role) return error_of(role);
     if (role->items.empty() || role->items[0].text != "master")
       return fail(Errc::unreachable, home_.text() + " is not the master");
+    replicas_ = replicas_in(*role);
     return {};
   }
 
@@ -312,6 +352,8 @@ class RedisConnection final : public Connection {
   Server home_;
   Sentinels sentinels_{options(), network()};
   Sentinels::Clock::time_point polled_at_{};
+  bool failovers_are_hidden_ = false;
+  std::size_t replicas_ = 0;                   ///< of the master, when it was last asked
   std::set<std::string> checked_replicas_;     ///< of these servers
   std::map<std::string, RespClient> clients_;  ///< by host:port
   std::map<unsigned, Server> owners_;          ///< by the last slot of a range

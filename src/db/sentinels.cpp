@@ -72,7 +72,8 @@ Result<Sentinels::View> Sentinels::view_of(const Server& sentinel, Link& link) {
     const bool is_old = sentinel_field(*state, "ip") == master.host &&
                         sentinel_field(*state, "port") == std::to_string(master.port);
     return View{master, std::strtoull(sentinel_field(*state, "config-epoch").c_str(), nullptr, 10),
-                is_old && sentinel_field(*state, "flags").find("failover_in_progress") != std::string::npos};
+                is_old && sentinel_field(*state, "flags").find("failover_in_progress") != std::string::npos,
+                state->is_error()};
   });
 }
 
@@ -115,6 +116,8 @@ std::optional<Sentinels::View> Sentinels::poll(const Server& current) {
   newest.is_being_replaced = std::ranges::any_of(responding, [&](const Link* link) {
     return link->view->is_being_replaced && link->view->master.text() == newest.master.text();
   });
+  newest.hides_failovers =
+      std::ranges::any_of(responding, [](const Link* link) { return link->view->hides_failovers; });
   return newest;
 }
 

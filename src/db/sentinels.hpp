@@ -20,6 +20,7 @@ class Sentinels {
     Server master{};
     std::uint64_t epoch = 0;
     bool is_being_replaced = false;  ///< a failover has begun, and has not named the new master yet
+    bool hides_failovers = false;    ///< SENTINEL MASTER is denied, so `is_being_replaced` is unknown
   };
 
   Sentinels(const Options& options, Network& network)

@@ -7,11 +7,13 @@
 #include <boost/asio/post.hpp>
 #include <deque>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "db/load_driver.hpp"
 #include "db/pool.hpp"
+#include "db/warning_source.hpp"
 #include "json/value.hpp"
 #include "rule/actions/databases.hpp"
 #include "rule/actions/params.hpp"
@@ -20,6 +22,7 @@
 #include "sinks/narrowing.hpp"
 #include "sinks/rejection.hpp"
 #include "sinks/server_trials.hpp"
+#include "sinks/write_by_key.hpp"
 #include "sinks/write_size.hpp"
 #include "tls/context.hpp"
 
@@ -119,6 +122,8 @@ class BatchWriter {
   rule::BatchResult result;
   bool serialized = false;
   bool deadlocked = false;
+  bool timed_out_together = false;  ///< any of several rows may be the cause
+  std::string warning;
   std::optional<std::uint64_t> waits_for;  ///< the first key of a retry that waits for locks
 
  private:
@@ -136,6 +141,8 @@ class BatchWriter {
     const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
     if (done) size_.written(static_cast<std::size_t>(std::ranges::count_if(rows, is_settled)), time);
     if (!done && done.error().code == Errc::timed_out) size_.timed_out(rows.size());
+    timed_out_together = !done && done.error().code == Errc::timed_out && rows.size() > 1;
+    if (const auto* source = dynamic_cast<const db::WarningSource*>(&connection)) warning = source->warning();
     return done;
   }
 
@@ -273,11 +280,20 @@ class DatabaseDestination final : public Destination {
 
   void write(BatchPtr batch, Written done) override {
     if (observer_) observer_(*batch);
+    if (batch->was_parked || !batch->may_detach || timed_out_lanes_.erase(batch->lane) == 0)
+      return enqueue(std::move(batch), std::move(done));
+    write_by_key(host_->io(),
+                 {std::bind_front(&DatabaseDestination::enqueue, this),
+                  [this] { return writing_ < pool_->options().pool && !is_serialized(); }},
+                 std::move(batch), std::move(done));
+  }
+
+ private:
+  void enqueue(BatchPtr batch, Written done) {
     queued_.emplace_back(std::move(batch), std::move(done));
     start_writes();
   }
 
- private:
   /// Lanes that update the same rows deadlock each other again and again, so they then take turns.
   bool is_serialized() const { return std::chrono::steady_clock::now() < serialized_until_; }
 
@@ -334,6 +350,11 @@ class DatabaseDestination final : public Destination {
   void end_write(BatchWriter& writer, const Written& done) {
     --writing_;
     if (writer.has_written()) trials_.accepted();
+    if (writer.timed_out_together && !writer.batch()->was_parked && kind_.has_statements &&
+        pool_->options().pool > 1)
+      timed_out_lanes_.insert(writer.batch()->lane);
+    if (!writer.warning.empty() && !std::exchange(has_warned_, true))
+      host_->log().warning("sink '{}': {}", name_, writer.warning);
     done(std::move(writer.result));
     start_writes();
   }
@@ -396,6 +417,8 @@ class DatabaseDestination final : public Destination {
   ServerTrials trials_;
   std::map<std::uint16_t, LockTurn> lock_turns_;  ///< by lane
   std::deque<std::pair<BatchPtr, Written>> queued_;
+  std::set<std::uint16_t> timed_out_lanes_;  ///< their next batch is written key by key
+  bool has_warned_ = false;
   std::size_t writing_ = 0;
   std::chrono::steady_clock::time_point serialized_until_{};
   std::uint64_t last_job_ = 0;

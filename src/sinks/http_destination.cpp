@@ -50,6 +50,7 @@ struct HttpJob {
   bool narrows = false;  ///< a request that fails is divided, to find the record that is the cause
   bool repeats = false;  ///< one has failed undivided
   bool may_detach = false;
+  bool separates_keys = false;  ///< it follows a timeout, which one of its keys may have caused
   std::chrono::steady_clock::time_point active_at{};  ///< when it was made, or last began a request
   std::vector<bool> running{};                        ///< by record: its sequence is open
   std::size_t reported_sequences = 0;  ///< `open_sequences` at the last interim result; 0 before the first
@@ -143,7 +144,8 @@ class HttpDestination final : public Destination {
         files_(std::move(files)),
         client_(std::move(client)),
         pool_size_(static_cast<std::size_t>(setup.config["pool_size"].integer())),
-        request_size_(Duration(setup.config["request_timeout"].integer())),
+        timeout_(setup.config["request_timeout"].integer()),
+        request_size_(timeout_),
         health_(*host_, Duration(setup.config["health_check_interval"].integer()),
                 [this](Tested done) { test(std::move(done)); }),
         pace_timer_(host_->io()),
@@ -175,6 +177,8 @@ class HttpDestination final : public Destination {
     job->active_at = job->deadline - batch_time_max;
     job->narrows = repeats_[job->batch->lane] >= repeats_before_narrowing || !job->batch->skippable.empty() ||
                    job->batch->was_parked;
+    job->separates_keys =
+        job->batch->may_detach && !job->batch->was_parked && timed_out_lanes_.erase(job->batch->lane) != 0;
     std::unordered_map<std::string, HttpSequencePtr> sequences;
     std::string name;
     for (std::size_t i = 0; i < job->batch->records.size(); ++i) {
@@ -186,7 +190,8 @@ class HttpDestination final : public Destination {
       name.clear();
       protocol_->append_group(name, record);
       const bool shares = !name.empty();
-      if (!shares) name.append(1, '\0').append(std::to_string(record.order.value_or(hash_bytes(record.key))));
+      if (!shares || job->separates_keys)
+        name.append(1, '\0').append(std::to_string(record.order.value_or(hash_bytes(record.key))));
       HttpSequencePtr& sequence = sequences[name];
       if (!sequence) {
         sequence = line_of(*job).emplace_back(std::make_shared<HttpSequence>(HttpSequence{job, shares}));
@@ -196,8 +201,9 @@ class HttpDestination final : public Destination {
       job->running[i] = true;
     }
     // If all keys share each request, further requests would only compete with it for a slow link.
-    job->may_detach = job->batch->may_detach && (job->batch->was_parked || sequences.size() != 1 ||
-                                                 !sequences.begin()->second->shares_requests);
+    job->may_detach =
+        job->batch->may_detach && (job->batch->was_parked || job->separates_keys || sequences.size() != 1 ||
+                                   !sequences.begin()->second->shares_requests);
     release(*job);
     send_waiting();
     if (job->may_detach) watch_jobs();
@@ -290,6 +296,7 @@ class HttpDestination final : public Destination {
 
   std::string_view advice(const HttpSequence& sequence) const {
     if (pace_.is_active()) return "it limits the rate of requests, so raise that limit or use batches";
+    if (sequence.job->separates_keys) return "a batch has timed out, so raise request_timeout";
     if (running_ + 1 >= pool_size_) return "raise pool_size";
     return sequence.shares_requests
                ? "use more lanes, and an ordering_key that spreads the records over them"
@@ -297,7 +304,10 @@ class HttpDestination final : public Destination {
   }
 
   void send_next(const HttpSequencePtr& sequence) {
-    const auto records = sequence->next(request_size_.limit(), suspects_);
+    // The timeout may also have come from a slow link, which the requests of separated keys share.
+    const HttpJob& job = *sequence->job;
+    const std::size_t shares = job.separates_keys ? std::min(job.open_sequences, concurrency_) : 1;
+    const auto records = sequence->next(request_size_.limit() / shares, suspects_);
     http::Request request = protocol_->request(records);
     if (head_bytes(request) > request_head_bytes_max) {
       reject(sequence->job->result, sequence->index_of(records[0]),
@@ -316,10 +326,8 @@ class HttpDestination final : public Destination {
       if (sequence->job->batch->was_parked) --running_retries_;
       note_health(*sequence->job, response, began);
       note_if_unanswered(records, response);
-      if (sequence->shares_requests && (response || response.error().code == Errc::io)) {
-        const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
-        request_size_.note(sequence->bytes_of(records), time, response.has_value());
-      }
+      if (sequence->shares_requests && (response || response.error().code == Errc::io))
+        note_duration(*sequence, records, began, response.has_value());
       if (response && adjust_pace(*sequence, *response, began)) {
         line_of(*sequence->job).push_front(sequence);
       } else {
@@ -327,6 +335,16 @@ class HttpDestination final : public Destination {
       }
       send_waiting();
     });
+  }
+
+  void note_duration(const HttpSequence& sequence, HttpProtocol::Records records, RequestPace::Time began,
+                     bool answered) {
+    const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
+    request_size_.note(sequence.bytes_of(records), time, answered);
+    const HttpJob& job = *sequence.job;
+    if (!answered && time > timeout_ / 2 && records.size() > 1 && pool_size_ > 1 && !job.separates_keys &&
+        !job.batch->was_parked)
+      timed_out_lanes_.insert(job.batch->lane);
   }
 
   /// A request without a response means an outage only if no other has had one since it began.
@@ -388,7 +406,9 @@ class HttpDestination final : public Destination {
       return false;
     }
     if (!sequence.narrowing.refused(records.size())) {
-      if (job.narrows) return true;
+      // Halving would cost a timeout for each step.
+      if (job.separates_keys && !response) sequence.shares_requests = false;
+      if (job.narrows || !sequence.shares_requests) return true;
       job.repeats = true;
     } else {
       const bool may_fall_back = !records[0]->columns.empty() && outcome != rule::Outcome::overloaded;
@@ -466,7 +486,9 @@ class HttpDestination final : public Destination {
   const std::size_t pool_size_;
   std::size_t concurrency_ = pool_size_;  ///< less after overload
   std::set<unsigned> retry_statuses_;
+  const Duration timeout_;
   RequestSize request_size_;
+  std::set<std::uint16_t> timed_out_lanes_;  ///< their next job separates keys
   SuspectKeys suspects_;
   std::map<std::uint16_t, unsigned> repeats_;  ///< by lane, in a row
   HealthCheck health_;
