@@ -55,6 +55,7 @@ export const enParams = {
   "param.ordering_key": "Ordering key",
   "param.org": "Organization",
   "param.outgoing_retain": "Keep the retain flag",
+  "param.park_over_quota": "Park clients over quota",
   "param.password": "Password",
   "param.path": "Path",
   "param.payload_encoding": "Payload encoding",

@@ -55,6 +55,7 @@ export const zhParams = {
   "param.ordering_key": "顺序键",
   "param.org": "组织",
   "param.outgoing_retain": "传递保留标志",
+  "param.park_over_quota": "暂挂超出配额的客户端",
   "param.password": "密码",
   "param.path": "路径",
   "param.payload_encoding": "消息内容编码",

@@ -107,11 +107,30 @@ std::optional<rule::BatchResult> Sender::take_result() {
       result_.outcomes.begin() + static_cast<std::ptrdiff_t>(deferred_.value_or(batch_.size()));
   std::replace(later, result_.outcomes.end(), Outcome::written, Outcome::retry);
   if (deferred_) {
+    last_deferred_id_ = batch_[*deferred_].id;
     const auto& record = batch_[*deferred_].record;
     result_.rejections.push_back({*deferred_, result_.error, record ? describe(record->publish) : "{}"});
   }
+  if (!over_quota_.empty()) report_keys_over_quota();
   batch_.clear();
   return std::move(result_);
+}
+
+bool Sender::waits_for_quota(std::size_t index) const {
+  const std::optional<std::uint64_t>& key = batch_[index].key;
+  const auto first = key ? over_quota_.find(*key) : over_quota_.end();
+  return first != over_quota_.end() && first->second.index < index;
+}
+
+void Sender::report_keys_over_quota() {
+  for (std::size_t i = 0; i < batch_.size(); ++i) {
+    if (result_.outcomes[i] == Outcome::written && waits_for_quota(i)) result_.outcomes[i] = Outcome::retry;
+  }
+  for (auto& [key, why] : std::exchange(over_quota_, {})) {
+    if (const auto& record = batch_[why.index].record) why.record = describe(record->publish);
+    result_.outcomes[why.index] = Outcome::overloaded;
+    result_.rejections.push_back(std::move(why));
+  }
 }
 
 void Sender::fill(std::string& out, WallMillis now) {
@@ -121,6 +140,9 @@ void Sender::fill(std::string& out, WallMillis now) {
 
 bool Sender::may_send_next(std::string& out) {
   if (suspect_in_flight_ || in_flight_ >= window_) return false;
+  // Otherwise each refused retry would deliver the messages behind it once more.
+  if (in_flight_ > 0 && (batch_[next_ - 1].was_refused || batch_[next_ - 1].id == last_deferred_id_))
+    return false;
   if (suspects_.empty() || !suspects_.contains(batch_[next_].id)) return true;
   if (in_flight_ == 0 && ping_ == Ping::needed) {
     out += mqtt::make_pingreq().bytes();
@@ -134,6 +156,7 @@ void Sender::ping_answered() {
 }
 
 void Sender::send(std::size_t index, std::string& out, WallMillis now) {
+  if (waits_for_quota(index)) return;
   const Outgoing& message = batch_[index];
   const bool is_suspect = !suspects_.empty() && suspects_.contains(message.id);
   if (!message.record) return reject(index, "the record was queued for another type of resource");
@@ -241,6 +264,9 @@ void Sender::refused(std::size_t index, const mqtt::Ack& ack) {
     slots_[ack.packet_id - 1U].stale = true;
   } else if (ack.reason != ReasonCode::quota_exceeded) {
     return reject(index, std::move(error));
+  } else if (const auto key = batch_[index].key) {
+    if (!waits_for_quota(index)) over_quota_[*key] = {index, std::move(error)};
+    return;
   }
   deferred_ = std::min(index, deferred_.value_or(index));
   next_ = batch_.size();

@@ -21,6 +21,9 @@ struct Outgoing {
   std::uint64_t id = 0;                        ///< the same in every attempt
   WallMillis created_at = 0;                   ///< 0: the bridge's own notification
   std::optional<rule::BridgeRecord> record{};  ///< nothing: the queue held something else
+  /// If set, an exceeded quota holds up only the messages with this key, instead of all later ones.
+  std::optional<std::uint64_t> key{};
+  bool was_refused = false;  ///< nothing is sent behind it until it is answered
 };
 
 /// The stricter of the bridge's settings and the remote broker's CONNACK.
@@ -88,6 +91,8 @@ class Sender {
   void reject(std::size_t index, std::string error);
   void blame(std::size_t index, std::string_view error);
   void abandon_interrupted();
+  bool waits_for_quota(std::size_t index) const;
+  void report_keys_over_quota();
 
   const mqtt::Version version_;
   SendLimits limits_;
@@ -98,6 +103,9 @@ class Sender {
   std::size_t next_ = 0;  ///< the first message of the batch that has not been sent
   /// The first message that the peer has no room for at present.
   std::optional<std::size_t> deferred_;
+  std::optional<std::uint64_t> last_deferred_id_;
+  /// By Outgoing::key, the first message of the batch that has exceeded a quota.
+  std::unordered_map<std::uint64_t, rule::BatchResult::Rejection> over_quota_;
 
   std::vector<Slot> slots_;  ///< by packet ID - 1
   std::vector<mqtt::PacketId> unused_;

@@ -179,6 +179,7 @@ std::vector<Param> bridge_connection_params() {
   return {
       {"address", string, "", "host:port of the remote broker; several are separated by commas.", true},
       {"round_robin", boolean, "false", "Stay with a later address instead of returning to the first."},
+      {"park_over_quota", boolean, "false", "Let other clients pass a message that exceeds a remote quota."},
       {"bind_address", string, "", "The local IP address to connect from."},
       {"clientid", string, R"("meshmq")",
        "The client ID. ${node} is the node's name, ${host} the host name."},

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <random>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,6 +36,7 @@ struct BridgeSetup {
   BrokerDial dial{};  ///< without the address
   std::unique_ptr<PemFiles> files = std::make_unique<PemFiles>();
   std::uint64_t seed = std::random_device()();
+  bool parks_over_quota = false;
 };
 
 class MqttDestination final : public Destination, public std::enable_shared_from_this<MqttDestination> {
@@ -73,10 +75,15 @@ class MqttDestination final : public Destination, public std::enable_shared_from
     if (!client_.connected() || batch->records.empty()) return done({.error = error_});
     std::vector<bridge::Outgoing> messages;
     messages.reserve(batch->records.size());
+    std::set<std::uint64_t> retried_keys;
     // A replayed dead letter keeps the ID of its record, but must not count as a repeated attempt.
     for (std::size_t i = 0; i < batch->records.size(); ++i) {
       const rule::Record& record = batch->records[i];
       messages.push_back({batch->messages[i]->id(), record.created_at, rule::BridgeRecord::read(record)});
+      if (!setup_.parks_over_quota) continue;
+      const std::uint64_t key = rule::order_of(*batch->messages[i]);
+      messages.back().key = key;
+      messages.back().was_refused = batch->was_parked && retried_keys.insert(key).second;
     }
     client_.write(std::move(messages));
     batch_ = std::move(batch);
@@ -322,6 +329,7 @@ Result<DestinationPtr> make_mqtt_destination(const Setup& setup) {
                                                             .random = fmt::format("{:08x}", own.seed)});
   if (!settings) return tl::unexpected(settings.error());
   own.settings = *std::move(settings);
+  own.parks_over_quota = setup.config["park_over_quota"].boolean();
   own.dial.bind_address = setup.config["bind_address"].text();
   if (setup.config["ssl"].boolean()) {
     auto secured = broker_tls_of(setup.config, own);
