@@ -136,10 +136,16 @@ Admission Admissions::finish_exchange(const Exchange& exchange, std::string_view
     return refusal(ReasonCode::not_authorized, fmt::format("authenticated as '{}', but the username is '{}'",
                                                            username, request.username));
   }
-  // Bans have not been checked for a user name that CONNECT did not contain.
-  const bool bans_hold = config_.broker.zone(request.zone).enable_ban && !request.again;
-  if (bans_hold && request.username.empty()) {
-    if (auto ban = banned({.username = username}, now)) return *std::move(ban);
+  const auto user = tables_.scram_user(exchange.digest, username);
+  if (!user || LoginJudge::proof_of(user->verifier) != exchange.login_proof) {
+    return refusal(ReasonCode::not_authorized,
+                   fmt::format("user '{}' was deleted or changed during the exchange", username));
+  }
+  // A ban may be newer than CONNECT, which also need not contain the user name.
+  if (config_.broker.zone(request.zone).enable_ban && !request.again) {
+    const AdmissionRequest named{
+        .client_id = request.client_id, .username = username, .peername = request.peername};
+    if (auto ban = banned(named, now)) return *std::move(ban);
   }
   return {.data = *std::move(proof), .username = username, .proof = exchange.login_proof};
 }

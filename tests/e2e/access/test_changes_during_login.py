@@ -1,0 +1,31 @@
+"""A deletion or ban also applies to logins that have already begun."""
+
+from harness import SceneTest, main
+from scram import Scram
+from support.key_rows import DENIED, OK
+
+BANNED = 0x8A
+BASE = {"allow_anonymous": "false", "node.workers": 1, "auth.timeout": "2m"}
+METHOD = "SCRAM-SHA-256"
+
+
+class ChangesDuringLogin(SceneTest):
+    def test_scram_exchanges(self):
+        node = self.scene.node(settings=BASE | {"zone.external.idle_timeout": "2m"}).start()
+        expected = {"deleted": DENIED, "changed": DENIED, "banned": BANNED, "untouched": OK}
+        clients, proofs = {}, {}
+        for name in expected:
+            node.ctl("sasl", "scram", "add", name, "pw")
+            clients[name], scram = node.open(name, version=5), Scram(name, "pw")
+            clients[name].start_connect(properties={"auth_method": METHOD, "auth_data": scram.first()})
+            proofs[name] = scram.final(clients[name].receive_auth()[1])
+        node.ctl("sasl", "scram", "delete", "deleted")
+        node.ctl("sasl", "scram", "update", "changed", "new")
+        node.ctl("banned", "add", "clientid", "banned")
+        for name, client in clients.items():
+            client.send_auth(0x18, METHOD, proofs[name])
+        self.assertEqual({name: client.wait_connack() for name, client in clients.items()}, expected)
+
+
+if __name__ == "__main__":
+    main()
