@@ -111,6 +111,20 @@ TEST_F(LoginStormTest, AnAbandonedResultServesRetriesForAMinute) {
   EXPECT_EQ(checks.counters().reused, 2U);
 }
 
+TEST_F(LoginStormTest, AttemptsOfOneClientAreAdmittedInTheirOrder) {
+  occupy_threads();
+  const AuthQuestionId given_up = log_in("ann");
+  now += 6s;
+  const AuthQuestionId retry = log_in("ann");
+  const AuthQuestionId latest = log_in("ann");
+  finish();
+  ASSERT_EQ(running.back(), retry);
+  checks.finished(retry, true);
+  EXPECT_EQ(verified, Ids{given_up});
+  report();
+  EXPECT_EQ(verified, (Ids{given_up, latest}));
+}
+
 TEST_F(LoginStormTest, LongPasswordsFillTheQueueSooner) {
   config.auth_pending_max = 100;
   for (int guess = 0; guess < 10; ++guess) log_in("ann", "10.6.6.6", std::string(60'000, 'x'));

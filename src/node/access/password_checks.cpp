@@ -122,7 +122,12 @@ void PasswordChecks::remember_match(const Check& check) {
   if (config_.login_cache.ttl > Duration(0)) add_to(cache_);
   // In a storm, a client may also leave unnoticed, or be refused because its session is failing over.
   if (check.abandoned || check.started - check.job.since >= storm_wait) add_to(for_retries_);
-  auto same = waiting_logins_.lower_bound({login, AuthQuestionId()});
+  // Older logins are admitted first, or an attempt that its client has given up would take over the retry.
+  const auto own = std::pair(login, AuthQuestionId(check.job.id.value));
+  auto older = waiting_logins_.lower_bound({login, AuthQuestionId()});
+  while (older != waiting_logins_.end() && *older < own) skip((older++)->second, Skipped::verified);
+  while (report_skipped()) continue;
+  auto same = waiting_logins_.lower_bound(own);
   while (same != waiting_logins_.end() && same->first == login) skip((same++)->second, Skipped::verified);
 }
 
