@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/contract/reports/backend_text.hpp"
+#include "node/access/revocation.hpp"
 #include "sasl/password_hash.hpp"
 
 namespace meshmq::node {
@@ -143,6 +144,12 @@ void AccessAdmin::send_revoked(Now now) {
         (user.by_client_id ? whom.client_ids : whom.usernames).erase(user.name);
     }
     tell_workers(ports_, config_.workers, whom);
+    // Workers disconnect only the clients that are already connected.
+    const auto is_selected = [&](const broker::AdmissionRequest& login) {
+      return loses_access(config_, whom, {login.client_id, login.username, login.peername, login.zone});
+    };
+    chain_.refuse_if(is_selected, {.reason = whom.reason, .why = "its access was revoked during the login"},
+                     now);
   }
 }
 

@@ -167,6 +167,17 @@ void AuthChain::restart_if(const std::function<bool(const broker::AdmissionReque
   take_answers();
 }
 
+void AuthChain::refuse_if(const std::function<bool(const broker::AdmissionRequest&)>& selects,
+                          const broker::Admission& refusal, Now now) {
+  context_.now = now;
+  const auto is_refused = [&](const Client& one) {
+    const broker::AdmissionRequest& request = one.walk->plan().request;
+    return !one.tried && request.purpose == broker::AdmissionPurpose::connect && selects(request);
+  };
+  for (const Client& client : cancel_if(is_refused)) decided_(client.asker, refusal);
+  take_answers();
+}
+
 void AuthChain::tick(Now now) {
   context_.now = now;
   for_each_gate([](BackendGate& gate) { gate.tick(); });

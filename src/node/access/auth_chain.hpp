@@ -42,6 +42,9 @@ class AuthChain {
   void keep_only(const std::vector<std::string>& names);
   /// Starts the running requests of these clients again.
   void restart_if(const std::function<bool(const broker::AdmissionRequest&)>& selects, Now now);
+  /// Refuses the waiting logins of these clients.
+  void refuse_if(const std::function<bool(const broker::AdmissionRequest&)>& selects,
+                 const broker::Admission& refusal, Now now);
   void set_proofs(ProofSource proofs) { context_.proofs = std::move(proofs); }
   void set_preconditions(Preconditions conditions) { context_.preconditions = std::move(conditions); }
   void set_offload(AuthOffload offload);

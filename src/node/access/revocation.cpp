@@ -33,11 +33,14 @@ std::string host_of(std::string_view peername) {
   return std::string(peername.substr(0, peername.rfind(':')));
 }
 
+bool loses_access(const Config& config, const AccessRevoked& whom, const broker::ConnectedClient& client) {
+  return is_checked_in(config.broker.zone(client.zone), whom.reason) && is_revoked(whom, client);
+}
+
 void disconnect_revoked(broker::Clients& clients, const Config& config, const AccessRevoked& whom, Now now) {
   const auto verdict =
       [&config, kept = std::make_shared<const AccessRevoked>(whom)](const broker::ConnectedClient& client) {
-        const bool asked = is_checked_in(config.broker.zone(client.zone), kept->reason);
-        return asked && is_revoked(*kept, client) ? kept->reason : mqtt::ReasonCode::success;
+        return loses_access(config, *kept, client) ? kept->reason : mqtt::ReasonCode::success;
       };
   if (!whom.hosts.empty() || !whom.usernames.empty() || !whom.patterns.empty())
     return clients.review({}, verdict, now);
