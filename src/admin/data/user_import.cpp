@@ -207,7 +207,8 @@ class UserStoring : public std::enable_shared_from_this<UserStoring> {
     const node::Subject subject{how_.kind, user.name};
     const auto known = access_.tables().user(subject);
     // A background import must not undo a deletion or a password change that was made after its command.
-    const bool changed = how_.background && expected_rows_.at(user.name) != fingerprint_of(known);
+    const bool changed = how_.background && (expected_rows_.at(user.name) != fingerprint_of(known) ||
+                                             deleted_->contains(subject));
     const bool skips = changed || (known && !how_.overwrite);
     ++(skips ? report_.skipped : known ? report_.replaced : report_.added);
     if (skips) return 0;
@@ -230,6 +231,8 @@ class UserStoring : public std::enable_shared_from_this<UserStoring> {
   sasl::PasswordHashing hashing_ = access_.config().password_hashing;
   ImportedUsers users_;
   std::map<std::string, std::size_t> expected_rows_;  ///< fingerprints, for a background import
+  const std::shared_ptr<const std::set<node::Subject>> deleted_ =
+      how_.background ? access_.tables().watch_deletions() : nullptr;
   UserImportReport report_;
 };
 

@@ -48,6 +48,7 @@ AccessTables::AccessTables(SharedTables& shared, SharedWriter& writer) : writer_
   users_.on_replace = [this](auto key, auto before, auto after) { user_replaced(key, before, after); };
   users_.on_change = [this](std::string_view key, std::string_view value) {
     auto subject = value.empty() ? Subject::from_key(key) : std::nullopt;
+    if (const auto watched = watched_deletions_.lock(); watched && subject) watched->insert(*subject);
     if (subject) lost_users_.insert(std::move(*subject));
   };
   scram_users_.on_change = [this](std::string_view key, std::string_view value) {
@@ -94,6 +95,7 @@ void AccessTables::put_user(const Subject& subject, const UserRow& row, Now now)
 }
 
 bool AccessTables::remove_user(const Subject& subject, Now now) {
+  if (const auto watched = watched_deletions_.lock()) watched->insert(subject);
   if (users_.find(subject.key()) == nullptr) return false;
   writer_.write(SharedTable::users, users_, subject.key(), {}, now);
   return true;

@@ -86,6 +86,12 @@ class AccessTables {
   /// A member that does not know ACL lists and ban patterns; empty if there is none. `or_unknown`: also a
   /// stopped one whose version this node has not seen.
   std::string outdated_member(bool or_unknown) const;
+  /// Collects the users that are deleted while the result lives, also names without a row. One at a time.
+  std::shared_ptr<const std::set<Subject>> watch_deletions() {
+    auto names = std::make_shared<std::set<Subject>>();
+    watched_deletions_ = names;
+    return names;
+  }
   /// Whether CONNECT needs a lookup at all.
   bool anybody() const { return users_.size() + scram_users_.size() + bans_.size() != 0; }
   /// The subjects whose rules have changed since the last call.
@@ -124,6 +130,7 @@ class AccessTables {
   std::set<Subject> changed_acl_;
   std::set<Subject> new_bans_;
   std::set<Subject> lost_users_;
+  std::weak_ptr<std::set<Subject>> watched_deletions_;
 };
 
 }  // namespace meshmq::node

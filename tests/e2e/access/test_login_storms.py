@@ -209,6 +209,15 @@ class StrongHashes(WithAnn):
         eventually_equal(lambda: node.ctl("user", "import-status").lines, finished, "the progress")
         self.assertEqual([connack(node, "u19", word) for word in ("p19", "p1")], [OK, BAD_PASSWORD])
 
+    def test_a_name_that_is_deleted_meanwhile_is_not_stored(self):
+        node = self.node({})
+        path = self.scene.directory / "users.csv"
+        path.write_text("user_id,password\n" + "".join(f"u{n},p{n}\n" for n in range(200)))
+        node.ctl("user", "import", path, "background")
+        node.ctl("user", "del", "u7")
+        eventually(lambda: "finished" in node.ctl("user", "import-status").out, "the end of the import")
+        self.assertEqual([connack(node, f"u{n}", f"p{n}") == OK for n in (6, 7)], [True, False])
+
     def test_the_memory_of_a_hash_is_returned(self):
         def resident_mb():
             status = pathlib.Path(f"/proc/{node.process.pid}/status").read_text()
