@@ -169,6 +169,7 @@ meshmq_e2e_test(clustering/rolling_changes)
 
 meshmq_e2e_test(durability/lost_site)
 meshmq_e2e_test(durability/online_backup threads)
+meshmq_e2e_test(durability/restored_state)
 meshmq_e2e_test(durability/acknowledged)
 meshmq_e2e_test(durability/backlog)
 meshmq_e2e_test(durability/backlog_pages)
