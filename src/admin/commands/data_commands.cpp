@@ -5,6 +5,7 @@
 #include "admin/commands/command.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
+#include "admin/data/import_routes.hpp"
 #include "admin/data/retained_import.hpp"
 #include "base/quantity.hpp"
 #include "node/backup/last_backup.hpp"
@@ -87,7 +88,8 @@ void import_from_file(Context& context, const Call& call, ImportMode mode) {
     if (!remark.empty()) imported->remarks.push_back(remark);
     report(call, *imported);
   };
-  import_data(context, *document, done, call.words.size() == 4 ? call.words[3] : "{}", mode);
+  import_data(context, *document, awaiting_new_routes(context, done),
+              call.words.size() == 4 ? call.words[3] : "{}", mode);
 }
 
 bool run_data_import(Context& context, Call call) {

@@ -13,27 +13,6 @@ namespace {
 
 using StreamAnswers = std::vector<json::Value>;
 
-/// Gets one value from each running node: an object, unless the node has failed.
-void survey_stream_nodes(Context& context, const std::vector<std::string>& words, Now now,
-                         const std::function<void(const StreamAnswers&)>& done) {
-  std::vector<std::string> peers = context.control.status().running_nodes;
-  std::erase(peers, context.name);
-  const auto take = [answers = std::make_shared<StreamAnswers>(), count = peers.size() + 1,
-                     done](const json::Value& answer) {
-    answers->push_back(answer);
-    if (answers->size() == count) done(*answers);
-  };
-  RemoteCommand command{{"streams", "local"}, {.json = true}};
-  command.words.insert(command.words.end(), words.begin(), words.end());
-  for (const std::string& node : peers) {
-    context.ask_peer(node, command, now, [take](const Result<Answer>& answer) {
-      const bool is_done = answer && answer->outcome == Outcome::done;
-      take(is_done ? json::parse_json(answer->text).value_or(json::Value()) : json::Value());
-    });
-  }
-  answer_stream_survey(context, words, take);
-}
-
 json::Value stream_stats_view(const broker::StreamStats& stats, std::string_view node) {
   return json::Value::object({{"node", node},
                               {"messages", stats.messages},
@@ -64,6 +43,26 @@ json::Value stream_view(const broker::StreamDefinition& stream) {
   for (const char* name : {"name", "topic_filter", "is_lastvalue", "data_retention_period", "limits"})
     view.set(name, all[name]);
   return view;
+}
+
+void survey_stream_nodes(Context& context, const std::vector<std::string>& words, Now now,
+                         const std::function<void(const StreamAnswers&)>& done) {
+  std::vector<std::string> peers = context.control.status().running_nodes;
+  std::erase(peers, context.name);
+  const auto take = [answers = std::make_shared<StreamAnswers>(), count = peers.size() + 1,
+                     done](const json::Value& answer) {
+    answers->push_back(answer);
+    if (answers->size() == count) done(*answers);
+  };
+  RemoteCommand command{{"streams", "local"}, {.json = true}};
+  command.words.insert(command.words.end(), words.begin(), words.end());
+  for (const std::string& node : peers) {
+    context.ask_peer(node, command, now, [take](const Result<Answer>& answer) {
+      const bool is_done = answer && answer->outcome == Outcome::done;
+      take(is_done ? json::parse_json(answer->text).value_or(json::Value()) : json::Value());
+    });
+  }
+  answer_stream_survey(context, words, take);
 }
 
 bool answer_stream_survey(Context& context, std::span<const std::string> words,

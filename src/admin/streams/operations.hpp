@@ -28,6 +28,9 @@ void update_stream(Context& context, const std::string& name, const broker::Queu
 /// With its messages.
 Result<void> delete_stream(Context& context, const std::string& name, Now now);
 
+/// Gets one value from each running node: an object, unless the node has failed.
+void survey_stream_nodes(Context& context, const std::vector<std::string>& words, Now now,
+                         const std::function<void(const std::vector<json::Value>&)>& done);
 /// This node's answer to `streams local ...`: docs/wire/streams-v1.md. False: the words are no request.
 bool answer_stream_survey(Context& context, std::span<const std::string> words,
                           const std::function<void(const json::Value&)>& done);

@@ -4,6 +4,7 @@
 
 #include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
+#include "admin/data/import_routes.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/v4/file_transfer.hpp"
@@ -53,8 +54,8 @@ void import_file(ApiServer& api, const Call& call) {
     if (!report) return call.fail(Code::unknown, report.error().message);
     call.ok(admin::report_json(*report));
   };
-  admin::import_data(api.context(), *document, done, env == nullptr ? "{}" : boost::json::serialize(*env),
-                     mode);
+  admin::import_data(api.context(), *document, admin::awaiting_new_routes(api.context(), done),
+                     env == nullptr ? "{}" : boost::json::serialize(*env), mode);
 }
 
 void download_file(ApiServer& api, const Call& call) {

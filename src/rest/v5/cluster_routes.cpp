@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 #include "admin/data/backup.hpp"
+#include "admin/data/import_routes.hpp"
 #include "rest/v5/answers.hpp"
 #include "rest/v5/routes.hpp"
 
@@ -71,7 +72,7 @@ void post_import(ApiServer& api, const Call& call) {
         ? call.ok()
         : bad_request(call, fmt::format("imported in part: {}", fmt::join(report->notes, "; ")));
   };
-  admin::import_data(api.context(), *file, done, "{}");
+  admin::import_data(api.context(), *file, admin::awaiting_new_routes(api.context(), done), "{}");
 }
 
 constexpr Endpoint cluster_route_rows[] = {
