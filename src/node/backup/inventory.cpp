@@ -62,9 +62,9 @@ std::size_t Inventory::expired_sessions() const {
 }
 
 std::string Inventory::text() const {
-  std::string lines =
-      fmt::format("sessions: {}, of which {} have expired\nmessages in sessions, queues and sinks: {}\n",
-                  expired_.size(), expired_sessions(), messages_);
+  std::string lines = fmt::format(
+      "sessions: {}, of which {} have expired\nmessages in sessions, queues, streams and sinks: {}\n",
+      expired_.size(), expired_sessions(), messages_);
   for (const auto& [table, count] : rows_) lines += fmt::format("{}: {}\n", cluster::name_of(table), count);
   return lines;
 }
