@@ -11,6 +11,26 @@
 
 namespace meshmq::admin {
 
+namespace {
+
+/// A dry run does not reach the checks of StreamDeclarations, so this repeats those that concern one entry.
+Result<void> check_previewed_stream(const node::StreamDeclarations& streams, std::string_view name,
+                                    const broker::QueueFields& fields, ImportMode mode) {
+  const auto current = streams.find(name);
+  if (!mode.dry_run || (mode.add_only && current)) return {};
+  if (current && streams.is_configured(name))
+    return fail(Errc::refused,
+                fmt::format("stream '{0}' is defined by the configuration keys stream.{0}.*", name));
+  const auto wanted = current ? broker::with_stream_fields(*current, fields)
+                              : broker::with_stream_fields(broker::default_stream(), fields);
+  if (!wanted) return tl::unexpected(wanted.error());
+  if (!current || wanted->filter == current->filter) return {};
+  return fail(Errc::invalid_argument,
+              fmt::format("topic_filter: cannot be changed from '{}'", current->filter));
+}
+
+}  // namespace
+
 std::vector<Json> export_streams(Context& context) {
   node::StreamControl& streams = context.control.streams();
   std::vector<Json> rows;
@@ -30,9 +50,11 @@ void import_stream(Context& context, const boost::json::value& row, Now now, Imp
   const auto is_same = [&](const broker::StreamDefinition& old) {
     return broker::with_stream_fields(old, fields) == old;
   };
-  const Result<void> stored = report.changes.apply("streams", name, compare_existing(current, is_same), [&] {
+  const auto write = [&] {
     return current ? streams.update(name, fields, now) : streams.create(fields, now);
-  });
+  };
+  Result<void> stored = check_previewed_stream(streams, name, fields, report.changes.mode());
+  if (stored) stored = report.changes.apply("streams", name, compare_existing(current, is_same), write);
   if (!stored)
     return report.notes.push_back(fmt::format("streams, {}: skipped, {}", name, stored.error().message));
   ++report.imported["streams"];

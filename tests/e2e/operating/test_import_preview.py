@@ -101,6 +101,23 @@ class ImportPreview(SceneTest):
         refusal = self.node.ctl("data", "import", self.file(archive), "--add-only", code=1).out
         self.assertIn("would keep other values of allow_anonymous", refusal)
 
+    def test_queues_and_streams_that_the_import_skips(self):
+        def outcome(*options):
+            lines = self.node.ctl("data", "import", path, *options, code=1).out.splitlines()
+            return [line for line in lines if ": skipped, " in line], [line for line in lines if "Would" in line]
+
+        settings = {"queue.fixed.topic_filter": "a", "stream.fixed.topic_filter": "a"}
+        self.node = self.scene.node(settings=settings).start()
+        for kind in "queues", "streams":
+            self.node.ctl(kind, "create", "moved", "b")
+        rows = [{"name": "moved", "topic_filter": "c"}, {"name": "fixed", "topic_filter": "d"}, {"name": "invalid"}]
+        path = self.file({"queues": rows, "streams": rows})
+        skipped, invalid = outcome()[0], outcome("--add-only")[0]
+        self.assertEqual((len(skipped), len(invalid)), (6, 2))
+        self.assertEqual(outcome("--dry-run"), (skipped, []))
+        kept = [f"Would keep in {kind} (2): moved, fixed" for kind in ("queues", "streams")]
+        self.assertEqual(outcome("--dry-run", "--add-only"), (invalid, kept))
+
     def test_clients_that_only_the_bootstrap_file_has_are_named(self):
         self.node = self.scene.node(settings=dynsec.settings(self.seed)).start()
         export = self.state()
