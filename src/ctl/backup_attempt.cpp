@@ -16,6 +16,8 @@ namespace meshmq::ctl {
 namespace {
 
 constexpr Duration backup_call_wait = std::chrono::seconds(30);
+/// All connections share the network, so a piece can take long. Missing heartbeats reveal a lost node sooner.
+constexpr Duration backup_read_wait = std::chrono::minutes(5);
 /// A connection has one request in flight, so it takes several to keep the network and both disks busy.
 constexpr std::uint64_t streams_per_node_max = 4;
 constexpr std::uint64_t bytes_per_stream = 8 * 1024 * 1024;
@@ -46,7 +48,8 @@ void BackupAttempt::add_stream(Member& member) {
 Result<erldist::Term> BackupAttempt::call(Stream& stream, const char* function,
                                           const std::vector<erldist::Term>& arguments) {
   const std::string& name = stream.member.part.node;
-  auto answer = stream.connection->call(node::backup::rpc_module, function, arguments, backup_call_wait);
+  const Duration wait = std::string_view(function) == "read" ? backup_read_wait : backup_call_wait;
+  auto answer = stream.connection->call(node::backup::rpc_module, function, arguments, wait);
   if (!answer) {
     const auto& [error, detail] = answer.error();
     return fail(Errc::unreachable, fmt::format("{} is not responding: {}", name,

@@ -202,6 +202,15 @@ class Backup(BackupTest):
         self.assertEqual(checkpoints(node.start()), [])
         self.assertEqual(gauge(node, "meshmq_last_backup_timestamp_seconds"), 0)
 
+    def test_a_piece_may_take_longer_than_other_calls(self):
+        node = self.slow_node(self.scene.node())
+        command = self.begin_transfer(node)
+        node.host.run("tc qdisc change dev eth0 root tbf rate 80kbit burst 32k limit 1m".split())
+        for _ in range(4):  # ten seconds apart
+            self.assertIn("Copied", command.stdout.readline())
+        node.host.run("tc qdisc change dev eth0 root tbf rate 1gbit burst 1m limit 1m".split())
+        self.assertEqual(command.wait(PATIENCE), 0)
+
     def mount(self, path, megabytes):
         path.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={megabytes}m", "tmpfs", path], check=True)
