@@ -251,6 +251,7 @@ meshmq_e2e_test(queues/queue_parking)
 meshmq_e2e_test(queues/queue_reports)
 meshmq_e2e_test(queues/queues threads)
 meshmq_e2e_test(streams/stream_access)
+meshmq_e2e_test(streams/stream_resubscribe)
 meshmq_e2e_test(streams/streams threads)
 
 meshmq_e2e_test(rules/exhook)

@@ -84,6 +84,16 @@ StreamReaders::Outcome StreamReaders::subscribe(Channel& channel, std::string_vi
   // Its client would not subscribe again after a reconnect.
   if (session.expiry_s != 0)
     return {ReasonCode::implementation_specific_error, "a persistent session cannot read a stream"};
+  ReaderRights rights(stream.name, filter->substr(session.mountpoint().size()), options.qos());
+  // A new reader at the end would skip what the replaced one has yet to send [MQTT-3.8.4-4].
+  for (Reader* same : readers_of(channel)) {
+    if (*since != stream_end || same->subscription != subscription || !same->is_confirmed ||
+        same->fetcher.lane() != stream.lane)
+      continue;
+    same->options = options;
+    same->rights = rights;
+    return {static_cast<ReasonCode>(replay_qos(options)), {}, same->id};
+  }
   // [MQTT-3.8.4-3]
   unsubscribe(channel, subscription);
   if (readers_of(channel).size() >= per_connection_max)
@@ -95,7 +105,7 @@ StreamReaders::Outcome StreamReaders::subscribe(Channel& channel, std::string_vi
                 channel.generation,
                 std::string(subscription),
                 options,
-                {stream.name, filter->substr(session.mountpoint().size()), options.qos()},
+                std::move(rights),
                 {port_, id, stream.lane, *filter, *since},
                 now_.mono};
   by_connection_.emplace(channel.conn, id);
