@@ -4,7 +4,27 @@
 #include <array>
 #include <tuple>
 
+#include "broker/contract/streams/stored_records.hpp"
+
 namespace meshmq::broker {
+
+namespace {
+
+void keep_newest_record_ids(std::vector<DedupId>& ids) {
+  constexpr auto limit = static_cast<std::ptrdiff_t>(unconfirmed_records_max);
+  if (std::ssize(ids) > limit) ids.erase(ids.begin(), ids.end() - limit);
+}
+
+/// Other nodes resend what a stream had stored but not confirmed, and do so before it has read its rows.
+void note_if_stream_record(std::vector<DedupId>& ids, const Outgoing& outgoing) {
+  const mqtt::Message& message = *outgoing.message;
+  if (message.qos() == mqtt::QoS::at_most_once || message.id() == 0 || !has_stream_record_marker(message))
+    return;
+  if (ids.size() == 2 * unconfirmed_records_max) keep_newest_record_ids(ids);
+  ids.push_back({.id = message.id()});
+}
+
+}  // namespace
 
 JournalReplay::JournalReplay(const Config& config)
     : front_(config.paging.front), priorities_(config.queue_priorities) {
@@ -251,6 +271,7 @@ bool JournalReplay::give(JournalReceiver receiver, bool exclusive) {
 
 void JournalReplay::enqueue(Loading& owner, Outgoing outgoing, bool exclusive) {
   MessageQueue& queue = owner.queue;
+  if (!replica_) note_if_stream_record(owner.replayed.dedup_ids, outgoing);
   if (replica_) {
     owner.queued_bytes += MessageQueue::bytes_of(*outgoing.message);
     add_to_backlog(owner.replayed.state->number, std::move(outgoing));
@@ -353,6 +374,8 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
   }
   for (const auto& [id, fingerprint] : window.awaiting_rel)
     session.awaiting_rel.insert(id, now.mono, fingerprint);
+  keep_newest_record_ids(loaded.replayed.dedup_ids);
+  for (DedupId& of_record : loaded.replayed.dedup_ids) of_record.at = now.mono;
   for (const std::uint64_t id : loaded.dedup_ids)
     (replica_ ? session.arrival->inherited : loaded.replayed.dedup_ids).push_back({id, now.mono});
   // The time of a crash is unknown, so a client that was connected counts as offline from now.

@@ -3,6 +3,7 @@
 
 #include <deque>
 
+#include "broker/contract/streams/stored_records.hpp"
 #include "broker/session/received_messages.hpp"
 
 namespace meshmq::broker {
@@ -11,8 +12,7 @@ namespace meshmq::broker {
 /// replayed too. Hashing their IDs waits for the failure. Thread rule: one owner.
 class IdsBeforeFailure {
  public:
-  /// Older messages have long been confirmed to the node that sent them.
-  static constexpr std::size_t ids_max = 16'384;
+  static constexpr std::size_t ids_max = unconfirmed_records_max;
 
   void add(std::uint64_t id) {
     if (newest_.size() == ids_max) newest_.pop_front();

@@ -5,14 +5,13 @@
 #include <algorithm>
 
 #include "base/hash.hpp"
+#include "broker/contract/streams/stored_records.hpp"
 #include "mqtt/properties.hpp"
 
 namespace meshmq::broker {
 
 namespace {
 
-/// No client ID begins with these bytes [MQTT-1.5.4-1], [MQTT-1.5.4-2].
-constexpr std::uint16_t record_marker = 0x00FF;
 constexpr std::size_t record_header_bytes = 30;
 
 struct RecordHeader {
@@ -23,7 +22,7 @@ struct RecordHeader {
 
 std::optional<RecordHeader> header_of_record(const mqtt::Message& record) {
   ByteReader r(record.publisher());
-  if (r.rest().size() < record_header_bytes || r.u16() != record_marker) return std::nullopt;
+  if (r.rest().size() < record_header_bytes || r.u16() != stream_record_marker) return std::nullopt;
   return RecordHeader{{r.u64(), r.u64()}, r.u64(), r.u32()};
 }
 
@@ -41,7 +40,7 @@ std::string properties_with_ts(std::string_view published, StreamTime ts) {
 
 mqtt::MessagePtr make_stream_record(const mqtt::Message& message, StreamStamp stamp) {
   char header[record_header_bytes];
-  char* to = put_integer<2>(header, record_marker);
+  char* to = put_integer<2>(header, stream_record_marker);
   to = put_integer<8>(to, stamp.epoch);
   to = put_integer<8>(to, stamp.ts);
   to = put_integer<8>(to, hash_bytes(message.publisher()));

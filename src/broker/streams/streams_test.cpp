@@ -290,6 +290,23 @@ TEST_F(DeclaredStreams, AMessageFromBeforeAFailureIsNotStoredAgain) {
   EXPECT_EQ(got(reads()), "ab");
 }
 
+TEST_F(DeclaredStreams, TheNewestMessagesFromBeforeARestartAreNotStoredAgain) {
+  const std::size_t count = 2 * IdsBeforeFailure::ids_max + 1;
+  for (std::size_t i = 0; i < count; ++i) {
+    comes(std::to_string(i), 1);
+    if (i % 1024 == 0) settle();
+  }
+  settle();
+  restart();
+  const std::size_t oldest_known = count - IdsBeforeFailure::ids_max;
+  for (const std::size_t i : {oldest_known, count - 1}) comes(std::to_string(i), 1);
+  settle();
+  EXPECT_EQ(stats().messages, count);
+  comes(std::to_string(oldest_known - 1), 1);
+  settle();
+  EXPECT_EQ(stats().messages, count + 1);
+}
+
 TEST(StreamIdsBeforeFailure, OnlyTheNewestAreKeptUntilTheClusterIsHealthy) {
   IdsBeforeFailure ids;
   for (std::uint64_t id = 1; id <= IdsBeforeFailure::ids_max + 1; ++id) ids.add(id);
