@@ -30,10 +30,11 @@ std::string Device::payload_of(MessageId message, std::size_t padding) {
 void Device::connect(const std::shared_ptr<Process>& process) {
   process_ = process;
   connection_ = process->connect(shared_from_this(), settings.zone);
+  constexpr std::uint32_t outlasts_faults_s = 4 * 3600;  // LongFaults last for up to about two hours
   mqtt::Connect packet{.version = version_,
                        .clean_start = settings.clean_start,
                        .client_id = id_,
-                       .session_expiry_s = settings.persistent ? long_expiry_s : 0};
+                       .session_expiry_s = settings.persistent ? outlasts_faults_s : 0};
   if (settings.has_username) packet.username = id_;
   if (!settings.other_username.empty()) packet.username = settings.other_username;
   const std::string will = payload_of(settings.will.value_or(0));

@@ -113,13 +113,19 @@ void lower_id_bounds(Plan& plan, Random& random) {
                               .outbox_ranges = ids};
 }
 
+void prolong_faults(Plan& plan, Random&) {
+  plan.long_faults = true;
+  // The sessions of MQTT 3.1.1 must outlast a fault too.
+  plan.config.broker.session_expiry_interval = std::chrono::hours(4);
+}
+
 /// These are drawn from a random stream of their own.
 constexpr Feature variations[] = {
     {"resubscribe", 40, [](Plan& p, Random&) { p.resubscribing = true; }, nullptr},
     {"limited_rate", 20, [](Plan& p, Random& r) { p.link_bytes_per_s = 200'000 << r.below(4); }, nullptr},
     {"few_ids", 10, lower_id_bounds, nullptr},
     {"long_wait", 0, [](Plan& p, Random&) { p.config.replay_wait = std::chrono::seconds(30); }, nullptr},
-    {"long_faults", 0, [](Plan& p, Random&) { p.long_faults = true; }, nullptr},
+    {"long_faults", 0, prolong_faults, nullptr},
     {"no_handover", 0, [](Plan& p, Random&) { p.config.handover_wait = Duration(0); }, nullptr},
     {"small_budget", 25, [](Plan& p, Random& r) { p.byte_budget = std::size_t{512} << r.below(5); }, nullptr},
 };
