@@ -240,13 +240,16 @@ void partition_during_move(Combined& run) {
   run.wait(13_s);
 }
 
-/// On resuming, a node publishes many delayed messages at the moment when it finds its links closed.
+/// On resuming, a node accepts a burst at the moment when it finds its links closed. Its delayed messages
+/// follow once it can judge its peers.
 void resume_with_due_messages(Combined& run) {
   const std::string publishers = node_after(run, run.node_of(0), 1);
   for (std::size_t client = 1; client < 3; ++client) run.visit(client, publishers, true);
   run.wait(2_s);
   run.pause(publishers, 7_s);
-  run.wait(8_s);
+  run.wait(7_s);
+  run.submit_many({.topic = "t/1", .padding = 1500}, 24);
+  run.wait(1_s);
 }
 
 /// The session moves to a node that the publisher's node cannot reach, and that node crashes.
