@@ -135,12 +135,14 @@ int main(int argc, char** argv) {
   std::uint64_t seeds = 1000;
   std::uint64_t first = 1;
   std::vector<std::uint64_t> chosen;
+  std::vector<std::uint64_t> skipped;
   Options options;
   Scenarios scenarios;
   CLI::App app("Simulates a cluster under seeded faults and checks what must always hold.", "meshmq_sim");
   app.add_option("--seeds", seeds, "number of seeds to run");
   app.add_option("--first", first, "first seed");
   app.add_option("--seed", chosen, "run only this seed (or these)");
+  app.add_option("--skip-seed", skipped, "leave out this seed (or these), such as an expected failure");
   app.add_option("--nodes", options.nodes, "number of nodes, instead of a few");
   add_combined_options(app, scenarios);
   app.add_flag("--discovery", options.discovery, "nodes start at the same moment and find each other");
@@ -154,6 +156,7 @@ int main(int argc, char** argv) {
     chosen.resize(seeds);
     std::iota(chosen.begin(), chosen.end(), first);
   }
+  for (const std::uint64_t seed : skipped) std::erase(chosen, seed);
 
   meshmq::sim::RegressionRun regression(scenarios.regression);
   if (scenarios.skip_script) regression.skip_scripts();
