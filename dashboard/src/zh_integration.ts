@@ -46,7 +46,8 @@ export const zhIntegration: Record<string, string> = {
   "If true, no rule sees the message.": "开启后，该消息不再触发任何规则。",
   "host:port of the remote broker; several are separated by commas.":
     "远程服务器的 主机:端口，多个用逗号分隔。",
-  "Let other clients pass a message that exceeds a remote quota.": "消息超出远端配额时，继续发送其他客户端的消息。",
+  "Let other clients pass a message that exceeds a remote quota.":
+    "消息超出远端配额时，继续发送其他客户端的消息。",
   "Stay with a later address instead of returning to the first.": "继续使用后面的地址，不切回第一个。",
   "The local IP address to connect from.": "发起连接的本地 IP 地址。",
   "The client ID. ${node} is the node's name, ${host} the host name.":
