@@ -3,7 +3,7 @@
 import json
 import pathlib
 
-from harness import BIN, SceneTest
+from harness import BIN, SceneTest, eventually
 from requirements import need_program
 
 STEPS = pathlib.Path(__file__).resolve().parents[2] / "dashboard"
@@ -16,6 +16,9 @@ class BrowserTest(SceneTest):
 
     def follow(self, name, node, **more):
         need_program("/usr/bin/chromium")
+        # Chromium aborts its requests when an address appears, as a new host's link-local one does after a second.
+        pending = "ip -6 address show tentative".split()
+        eventually(lambda: not node.host.run(pending).stdout.strip(), "the addresses of the host")
         screenshots = BIN.parent / f"screenshots-{name}"
         screenshots.mkdir(exist_ok=True)
         scene = {
