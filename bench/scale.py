@@ -31,9 +31,10 @@ clients are connected and all nodes are ready and have a replica. Latency is fro
 20 ms polling interval of the load processes. It is given as p50 / p99 in milliseconds for *bystanders*, which have kept
 their connection so far in the step, for *moved* devices, which have had to reconnect, and for *woken* ones, where it
 counts from waking at the earliest. Memory is the private anonymous memory of the largest node at the end of the
-step."""
+step. The traffic between nodes includes TCP and IP headers."""
 GROUPS = (BYSTANDERS, MOVED, WOKEN)
 COLUMNS = ("Step", "Seconds", "Acknowledged/s", *(f"{group.title()}, ms" for group in GROUPS), "Refused", "Duplicates")
+COSTS = ("Between nodes, MB", "Memory, MB", "Load's CPU, cores")
 
 
 def percentiles(counts: Totals, group: str) -> str:
@@ -47,7 +48,8 @@ class ScaleRun:
 
     def run(self) -> None:
         self.fleet.start(self.options.nodes, self.options.clients, {"cluster.partition_handling": self.options.mode})
-        self.report.table(*COLUMNS, "Disconnected", "No session", "Server busy", "Memory, MB", "Load's CPU, cores")
+        self.fleet.count_traffic()
+        self.report.table(*COLUMNS, "Disconnected", "No session", "Server busy", *COSTS)
         self.populate()
         self.fleet.command("set_rates", self.options.rate, 0)
         self.fleet.command("set_wake_rate", self.options.wake_rate)
@@ -69,6 +71,7 @@ class ScaleRun:
     def step(self, name: str) -> Iterator[None]:
         """Adds a row, also for a step that fails."""
         begin, before, cpu = time.monotonic(), self.fleet.command("begin_step"), self.load_cpu()
+        traffic = self.fleet.bytes_between_nodes()
         try:
             yield
         finally:
@@ -81,6 +84,7 @@ class ScaleRun:
                 *(percentiles(counts, group) for group in GROUPS),
                 *(f"{counts[key]:,}" for key in ("refused", "duplicates", "disconnected", "not resumed")),
                 f"{counts['told to retry']:,}",
+                f"{(self.fleet.bytes_between_nodes() - traffic) / 1e6:,.0f}",
                 f"{memory / 1e6:,.0f}",
                 f"{(self.load_cpu() - cpu) / seconds:.2f}",
             )

@@ -60,6 +60,16 @@ class Fleet:
             command = [sys.executable, ROOT / "bench/fleet_load.py", f"p{number}", *(n.address for n in self.nodes)]
             self.loads.append(self.scene.spawn(self.scene.host(), command, stdin=subprocess.PIPE, stderr=None))
 
+    def count_traffic(self) -> None:
+        """Counts the packets between nodes on the switch, behind the filter that makes partitions."""
+        nodes = "{ " + ", ".join(node.address for node in self.nodes) + " }"
+        chain = f"type filter hook forward priority 10; ip saddr {nodes} ip daddr {nodes} counter;"
+        self.scene.network.switch.run(["nft", f"table bridge traffic {{ chain forward {{ {chain} }}; }}"])
+
+    def bytes_between_nodes(self) -> int:
+        listing = self.scene.network.switch.run(["nft", "list table bridge traffic"]).stdout
+        return int(re.findall(r"bytes (\d+)", listing)[0])
+
     def command(self, method: str, *amounts: int) -> Totals:
         """Calls a method of every fleet_load.Load with its share of the amounts; returns the sum of their totals."""
         for number, load in enumerate(self.loads):
