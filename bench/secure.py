@@ -13,7 +13,8 @@ from collections.abc import Callable, Iterator
 
 from brokers import Mosquitto
 from lib.secure_brokers import SecureMosquitto, generated, mosquitto_version, start_all
-from lib.secure_loads import HANDSHAKES_MAX, TIMEOUT_SECONDS, Nodes, everyday, storm
+from lib.secure_loads import Nodes, everyday
+from lib.secure_storm import DEVICES_PER_PROCESS, HANDSHAKES_MAX, TIMEOUT_SECONDS, storm
 from lib.workload_brokers import MESHMQ, kill
 from report import ROOT, Report, add_out, place
 from workloads import name_and_value, spread
@@ -76,21 +77,22 @@ def measure_storms(report: Report, options: argparse.Namespace) -> bool:
     report.section(
         "A fleet reconnects",
         f"""All nodes are killed and restarted. Then {count:,} devices return, each from its own address to a random
-        node, with up to {HANDSHAKES_MAX} handshakes at a time. They wait {TIMEOUT_SECONDS} s for CONNACK and retry at
-        once, for at most {options.timeout:g} s. The last three columns are per device.""",
+        node, with up to {HANDSHAKES_MAX} handshakes at a time per {DEVICES_PER_PROCESS:,} devices. They wait
+        {TIMEOUT_SECONDS} s for CONNACK and retry at once, for at most {options.timeout:g} s.
+        The last three columns are per device.""",
     )
     report.table("broker", "connected", "seconds", "CPU, µs", "attempts", "hashes")
     for name, setup in setups(options).items():
         if name.startswith(CACHED):  # a restart empties the cache
             continue
         with running(setup, count) as nodes:
-            result, counted = asyncio.run(storm(nodes, count, options.timeout))
-        hashes = sum(filter(None, counted)) / count
+            result = storm(nodes, count, options.timeout)
+        hashes = sum(filter(None, result.hashes)) / count
         each = f"{1e6 * result.cpu_seconds / count:,.0f}", f"{result.attempts / count:.2f}"
-        shown = "not counted" if None in counted else f"{hashes:.2f}"
-        report.row(name, f"{len(result.connected):,}", f"{result.seconds:.0f}", *each, shown)
+        shown = "not counted" if None in result.hashes else f"{hashes:.2f}"
+        report.row(name, f"{result.connected:,}", f"{result.seconds:.0f}", *each, shown)
         if name.partition(",")[0] == MESHMQ:
-            passed = passed and len(result.connected) == count and 1 <= hashes <= HASHES_PER_DEVICE_MAX
+            passed = passed and result.connected == count and 1 <= hashes <= HASHES_PER_DEVICE_MAX
     return passed
 
 

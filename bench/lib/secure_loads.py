@@ -1,22 +1,14 @@
-"""The workloads of secure.py: devices with TLS, passwords and persistent sessions."""
+"""The everyday workloads of secure.py: devices with TLS, passwords and persistent sessions."""
 
 import asyncio
 import asyncio.sslproto
-import contextlib
-import dataclasses
-import random
 import ssl
-import time
 from collections.abc import Awaitable, Callable, Sequence
 
-from brokers import BenchError
 from lib.device_client import Device
 from lib.fleet_sockets import packet, text
-from lib.secure_brokers import PASSWORD, SecureNode, start_all
-from lib.workload_brokers import kill
+from lib.secure_brokers import PASSWORD, SecureNode
 
-TIMEOUT_SECONDS = 10
-HANDSHAKES_MAX = 200
 # MQTT 5, a user name and a password, no keepalive, and a session expiry of an hour.
 CONNECT_HEADER = text(b"MQTT") + b"\5\xc0\0\0\5\x11" + (3600).to_bytes(4, "big")
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -94,57 +86,3 @@ async def everyday(nodes: Nodes, numbers: range) -> tuple[float, float, float]:
     await backend.receive((messages + 1) * len(devices))
     await backend.disconnect()
     return login, message, waking
-
-
-@dataclasses.dataclass
-class Storm:
-    connected: list[SecureDevice] = dataclasses.field(default_factory=list)
-    attempts: int = 0
-    seconds: float = 0
-    cpu_seconds: float = 0
-
-
-async def connect_all(nodes: Nodes, count: int, seconds_max: float) -> Storm:
-    """Handshakes are limited, because this program would otherwise cause timeouts by itself."""
-    result, handshakes = Storm(), asyncio.Semaphore(HANDSHAKES_MAX)
-    began, before = time.monotonic(), cpu_seconds(nodes)
-
-    async def attempt(device: SecureDevice) -> None:
-        async with handshakes:
-            result.attempts += 1
-            deadline = time.monotonic() + TIMEOUT_SECONDS
-            async with asyncio.timeout_at(deadline):
-                await device.shake_hands()
-        async with asyncio.timeout_at(deadline):
-            await device.log_in()
-
-    async def retry(number: int) -> None:
-        while time.monotonic() < began + seconds_max:
-            device = SecureDevice(number, random.choice(nodes))
-            with contextlib.suppress(OSError, BenchError):
-                await attempt(device)
-                return result.connected.append(device)
-            device.abort()
-
-    await asyncio.gather(*map(retry, range(count)))
-    result.seconds, result.cpu_seconds = time.monotonic() - began, cpu_seconds(nodes) - before
-    return result
-
-
-async def kill_and_disconnect(nodes: Nodes, devices: list[SecureDevice]) -> None:
-    for node in nodes:
-        kill(node)
-    for device in devices:
-        device.abort()
-    await asyncio.sleep(0.1)
-
-
-async def storm(nodes: Nodes, count: int, seconds_max: float) -> tuple[Storm, list[int | None]]:
-    """The return of the devices after a kill, and the hashes of each node. Leaves the nodes stopped."""
-    first = await connect_all(nodes, count, seconds_max)
-    await kill_and_disconnect(nodes, first.connected)
-    start_all(nodes)
-    result = await connect_all(nodes, count, seconds_max)
-    hashes = [node.hashes() for node in nodes]
-    await kill_and_disconnect(nodes, result.connected)
-    return result, hashes
