@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "net/connection/connection_table.hpp"
+#include "net/io/clock.hpp"
 
 namespace meshmq::net {
 
@@ -67,13 +68,21 @@ bool ConnectionTable::sheds_handshake(Connection& c) {
   return true;
 }
 
+StageStatus ConnectionTable::continue_handshake(Stage& stage, std::string_view& bytes, StageIo& io) {
+  turn_read_ += handshake_bytes;
+  const std::uint64_t began = monotonic_us();
+  const StageStatus status = stage.receive(bytes, io);
+  handshake_us_ += monotonic_us() - began;
+  return status;
+}
+
 StageStatus ConnectionTable::feed_once(Connection& c, std::string_view& bytes) {
   Transport& t = *c.transport;
   reuse(up_);
   reuse(down_);
-  if (c.state == State::opening) turn_read_ += handshake_bytes;
   StageIo io{up_, down_};
-  const StageStatus status = t.stage->receive(bytes, io);
+  const StageStatus status =
+      c.state == State::opening ? continue_handshake(*t.stage, bytes, io) : t.stage->receive(bytes, io);
   send_down(c);
   c.choked = t.unsent.size() > unsent_bytes_max;
   if (c.state == State::opening && (status == StageStatus::ready || status == StageStatus::left)) {

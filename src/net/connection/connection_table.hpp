@@ -90,6 +90,8 @@ class ConnectionTable final : public broker::Output {
   const TurnReads& turn_reads() const { return turn_reads_; }
   /// Whether this event-loop iteration has used its share of work.
   bool turn_is_full() const { return turn_read_ >= turn_read_max || write_is_due(); }
+  /// The total time spent in the handshakes of stages.
+  std::uint64_t handshake_us() const { return handshake_us_; }
   /// Whether any connection was read, written or closed in this iteration.
   bool has_worked() const { return turn_read_ > 0 || turn_flushed_; }
   /// Whether this iteration has served only the connection that was served last before it.
@@ -200,6 +202,7 @@ class ConnectionTable final : public broker::Output {
   void feed(Connection& c, std::string_view bytes);
   StageStatus feed_once(Connection& c, std::string_view& bytes);
   bool sheds_handshake(Connection& c);
+  StageStatus continue_handshake(Stage& stage, std::string_view& bytes, StageIo& io);
   void feed_rest(Connection& c);
   void fail_stage(Connection& c, const std::string& why);
   void write_staged(Connection& c);
@@ -229,6 +232,7 @@ class ConnectionTable final : public broker::Output {
   std::vector<Connection*> batched_;  ///< one for each call of batch_
   SocketBatch batch_;
   HandshakeShedding shedding_;
+  std::uint64_t handshake_us_ = 0;
 
   std::unique_ptr<char[]> input_ = std::make_unique<char[]>(carried_bytes_max + input_bytes_max);
   OutputPool pool_;

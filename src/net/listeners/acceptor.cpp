@@ -41,7 +41,9 @@ void Acceptor::pause(Duration duration) {
 
 void Acceptor::on_ready() {
   const Now now = loop_.turn();
-  for (std::uint64_t left = share_.take(monotonic_us()); left > 0; --left) {
+  // The share ignores the time of handshakes, or a storm of them would raise its own share.
+  const auto clock_us = [this] { return monotonic_us() - loop_.connections().handshake_us(); };
+  for (std::uint64_t left = share_.take(clock_us()); left > 0; --left) {
     switch (accept_one(now)) {
       case Outcome::accepted:
         break;
@@ -54,7 +56,7 @@ void Acceptor::on_ready() {
         return pause(shared_->rate.pause());
     }
   }
-  share_.used_up(monotonic_us());
+  share_.used_up(clock_us());
 }
 
 Acceptor::Outcome Acceptor::accept_one(Now now) {
