@@ -40,7 +40,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       settings(tables, writer, ports),
       operator_writes(config, ports, cluster, writer, store, disk),
       access(config, tables, writer, ports, alarms, log),
-      admissions(config, access, ports),
+      admissions(config, access, ports, log),
       watches(config, tables, writer, ports),
       wills(config, ports, incarnation, submissions, silence, cluster, sessions.moves(), log),
       stored_wills(config, incarnation, store, for_stored_wills()),

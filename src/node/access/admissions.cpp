@@ -31,11 +31,12 @@ Admission busy() {
 
 }  // namespace
 
-Admissions::Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports)
+Admissions::Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports, Logger log)
     : config_(config),
       tables_(access.tables()),
       chain_(access.chain()),
       ports_(ports),
+      log_(log),
       mock_salt_key_(access.mock_salt_key()) {
   chain_.add_built_in(configured_users_);
   chain_.add_built_in(stored_users_);
@@ -162,6 +163,16 @@ void Admissions::handle(const AdmitNoMore& m, Now) {
   exchanges_.erase(asker);
   exchange_slots_.leave(asker);
   chain_.withdraw(asker);
+}
+
+void Admissions::handle(const AdmitAbandoned& m, Now now) {
+  // A few scripts that half-close their connections are not a storm.
+  constexpr std::uint64_t storm_logins = 50;
+  chain_.abandon({m.worker, m.token}, now);
+  if (chain_.closed_logins_kept() < storm_logins || std::exchange(warned_of_closed_logins_, true)) return;
+  log_.warning(
+      "Clients close their connections while their logins are queued, and are still authenticated; "
+      "auth.drop_closed_logins = on saves that work");
 }
 
 void Admissions::tick(Now now) {

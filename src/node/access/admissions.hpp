@@ -27,12 +27,12 @@ namespace meshmq::node {
 /// Thread rule: one owner.
 class Admissions final : public ControlPart {
  public:
-  Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports);
+  Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports, Logger log);
 
   void handle(AdmitRequest& m, Now now);
   void handle(AdmitMore& m, Now now);
   void handle(const AdmitNoMore& m, Now now);
-  void handle(const AdmitAbandoned& m, Now now) { chain_.abandon({m.worker, m.token}, now); }
+  void handle(const AdmitAbandoned& m, Now now);
   /// The result of ControlPorts::check_password().
   void password_checked(PasswordCheckId id, bool fits) { stored_users_.password_checked(id, fits); }
   void tick(Now now) override;
@@ -60,12 +60,14 @@ class Admissions final : public ControlPart {
   const AccessTables& tables_;
   AuthChain& chain_;
   ControlPorts& ports_;
+  const Logger log_;
   SharedKey& mock_salt_key_;
   ConfiguredUsers configured_users_{config_, tables_};
   StoredUsers stored_users_{config_, tables_, ports_, chain_};
   ScramNames scram_names_{tables_};
   std::map<Asker, Exchange> exchanges_;
   FairSlots<Asker> exchange_slots_{config_.auth_pending_max};
+  bool warned_of_closed_logins_ = false;
 };
 
 }  // namespace meshmq::node

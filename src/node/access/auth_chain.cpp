@@ -140,6 +140,10 @@ void AuthChain::abandon(const Asker& asker, Now now) {
 void AuthChain::refuse_if_queued(AuthQuestionId id) {
   AuthSource& source = *waiting_.at(id).walk->source();
   if (!source.abandon(id)) return;
+  if (!context_.config.drop_closed_logins) {
+    ++closed_logins_kept_;
+    return;
+  }
   const Asker asker = take_waiting(id).asker;
   source.cancel(id);
   decided_(asker, {.reason = mqtt::ReasonCode::server_busy,

@@ -60,8 +60,10 @@ class AuthChain {
   void try_out(broker::AdmissionRequest request, std::string only, Now now, Tried tried);
   void withdraw(const Asker& asker);
   /// The client has closed its side of the connection. It may still read a response, so it is refused only
-  /// where it would wait in a queue.
+  /// where it would wait in a queue, and only with auth.drop_closed_logins.
   void abandon(const Asker& asker, Now now);
+  /// How many logins have stayed in a queue because auth.drop_closed_logins is off.
+  std::uint64_t closed_logins_kept() const { return closed_logins_kept_; }
   /// Delivers an asynchronous result of a built-in source.
   void answered(AuthQuestionId id, AuthAnswer answer);
   /// Delivers an asynchronous result of a backend.
@@ -101,6 +103,7 @@ class AuthChain {
   std::map<AuthQuestionId, Client> waiting_;
   std::map<Asker, AuthQuestionId> question_of_;
   TimePoint oldest_since_ = TimePoint::max();  ///< no client has waited longer
+  std::uint64_t closed_logins_kept_ = 0;
   bool takes_answers_ = false;
 };
 

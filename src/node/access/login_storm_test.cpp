@@ -186,6 +186,7 @@ TEST_F(LoginStormTest, AClientThatLeftDuringItsQueryIsNotQueuedForAHash) {
     }
     Ids& queries;
   };
+  config.drop_closed_logins = true;
   Ids queries;
   std::map<Token, mqtt::ReasonCode> codes;
   AuthChain chain(config, "secret",

@@ -160,6 +160,7 @@ struct Config {
   std::vector<ConfiguredUser> users;
   sasl::PasswordHashing password_hashing;            ///< auth.mnesia.password_hash, auth.argon2.*
   std::size_t auth_pending_max = 10'000;             ///< auth.max_pending: clients being authenticated
+  bool drop_closed_logins = false;                   ///< auth.drop_closed_logins
   Duration auth_timeout = std::chrono::seconds(10);  ///< auth.timeout: per client
   std::uint32_t scram_iterations = 4096;             ///< auth.scram.iterations
   AuthCacheSettings auth_cache;

@@ -50,7 +50,7 @@ class Departures(WithAnn):
         super().setUp()
         cert, key = Authority(self.scene.directory / "ca").issue("node")
         listeners = {TLS: "0.0.0.0:0", f"{TLS}.certfile": cert, f"{TLS}.keyfile": key, WS: "0.0.0.0:0"}
-        self.server = self.node(SLOW_HASH | listeners)
+        self.server = self.node(SLOW_HASH | listeners | {"auth.drop_closed_logins": "on"})
 
     def raw(self, listener):
         connection = self.server.host.connect("127.0.0.1", self.server.ports[listener], timeout=PATIENCE)
@@ -106,6 +106,14 @@ class Departures(WithAnn):
         self.assertEqual(half_closed("pw"), OK)
         with self.busy_threads():
             self.assertEqual(half_closed("other"), BUSY)
+
+    def test_by_default_a_half_closed_client_keeps_its_place(self):
+        self.server = self.node({"auth.argon2.iterations": 10})
+        clients = [self.server.open(version=5) for _ in range(100)]
+        for client, password in zip(clients, ["guess"] * 99 + ["pw"]):
+            begin(client, password=password).socket.shutdown(socket.SHUT_WR)
+        self.assertEqual([client.wait_connack() for client in clients], [BAD_PASSWORD] * 99 + [OK])
+        self.assertEqual(self.server.log().count("auth.drop_closed_logins = on"), 1)
 
     def test_no_key_exchange_for_a_client_that_left_the_backlog(self):
         hello = ssl.MemoryBIO()

@@ -41,7 +41,7 @@ NO_EFFECT_ON_RIGHTS = [
     # Local files give every request an answer.
     "auth.files.on_error",
     # Sizes of pools, queues and caches: the same questions get the same answers.
-    "auth.{max_pending,http.pool_size,*.pool}",
+    "auth.{max_pending,drop_closed_logins,http.pool_size,*.pool}",
     "acl_cache_max_size",
     "auth.login_cache.{ttl,max_entries}",
     # When a silent backend counts as failed. What follows is decided by `on_error`, which has rows.
