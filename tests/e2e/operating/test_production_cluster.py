@@ -88,6 +88,8 @@ class ProductionCluster(SceneTest):
                 self.wait_until_healthy()
                 self.traffic.check()
             self.check_passwords()
+            # "No problems found" still allows advice.
+            eventually(lambda: "Remedy:" not in self.first.run("meshmq_ctl doctor"), "doctor has no advice")
         finally:
             self.traffic.stop()
 
@@ -176,8 +178,9 @@ class ProductionCluster(SceneTest):
         self.assertIn("restored_copy", machine.run("meshmq_ctl alarms list activated; systemctl stop meshmq"))
 
     def upgrade(self):
-        section = text_of("operate/upgrade.md").partition("## Upgrade each node")[2].partition("\n## ")[0]
-        drain, install, check, finish = re.findall(r"(?<=\n\n)(?: {4,}.*\n)+", section)
+        section = text_of("operate/upgrade.md").partition("## Kubernetes")[0]
+        prepare, drain, install, check, finish = re.findall(r"(?<=\n\n)(?: {4,}.*\n)+", section)
+        self.first.run(prepare)
         for node in sorted(self.nodes, reverse=True):
             self.machines[node].run(drain)
             self.expect(drain.splitlines()[-1], "...done...", node)
