@@ -8,6 +8,7 @@ from support.manual_pages import ROOT, Machine, Step, steps_of
 from support.tls_traffic import Traffic
 
 FIVE_STEPS = "docs/get-started/secure-cluster.md"
+RESTORE = steps_of("docs/operate/restore.md")[:2]
 NODES = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
 NEW_NODE, BALANCER, PROMETHEUS, RESTORE_HOST = "10.0.0.4", "10.0.0.10", "10.0.0.20", "10.0.0.30"
 TLS = "-p 8883 --cafile cluster/ca.pem"
@@ -176,6 +177,8 @@ class ProductionCluster(SceneTest):
             self.follow(step)
             self.wait_until_healthy()
         self.assertIn("restored_copy", machine.run("meshmq_ctl alarms list activated; systemctl stop meshmq"))
+        # One member that returns with the backup's data must catch up, and undo nothing.
+        self.follow(*RESTORE)
 
     def upgrade(self):
         section = text_of("operate/upgrade.md").partition("## Kubernetes")[0]
@@ -196,10 +199,9 @@ class ProductionCluster(SceneTest):
         read = f"mosquitto_sub {login} -i logger -c -t devices/queued"
         self.first.run(f". cluster/passwords.txt; {read} -E; mosquitto_pub {login} -t devices/queued -m 21.5")
         self.first.run(f"mosquitto_pub {login} -r -t devices/retained -m 60")
-        archive, restore = steps_of("docs/operate/backup.md")[2:4]
-        self.follow(archive)
+        self.follow(steps_of("docs/operate/backup.md")[2])
         self.first.run(f"mosquitto_pub {login} -i logger -r -t devices/retained -n")  # ends the session too
-        self.follow(restore)
+        self.follow(*RESTORE)
         self.expect(f"{read} -C 1", "21.5")
         self.expect(f"mosquitto_sub {login} -t devices/retained -C 1", "60")
 
