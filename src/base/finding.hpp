@@ -1,5 +1,5 @@
 #pragma once
-// A problem that the log, `status`, `doctor` and the dashboard report: docs/operate/doctor.md.
+// A problem that the log, `status`, `doctor` and the dashboard report: docs/reference/alarms.md.
 
 #include <cstdint>
 #include <string>
