@@ -24,10 +24,13 @@ function(meshmq_fuzzer NAME)
 endfunction()
 
 set(src ${CMAKE_SOURCE_DIR}/src)
+add_library(fuzzed_backup INTERFACE)
 add_library(fuzzed_config INTERFACE)
 add_library(fuzzed_jwt INTERFACE)
 add_library(fuzzed_wire INTERFACE)
 # Clang compiles only what the fuzzers need of the larger modules.
+set(backup_sources ${src}/node/backup/inventory.cpp ${src}/node/backup/manifest.cpp
+                   ${src}/node/backup/restore_rows.cpp)
 set(jwt_sources ${src}/access/json_rights.cpp ${src}/access/jwt_key.cpp ${src}/access/jwt_token.cpp
                 ${src}/admin/context/acl_json.cpp)
 set(wire_sources
@@ -42,6 +45,7 @@ if(MESHMQ_FUZZ)
   target_link_libraries(fuzzed_config INTERFACE meshmq_boost_url)
   target_sources(fuzzed_jwt INTERFACE ${jwt_sources} ${CMAKE_SOURCE_DIR}/cmake/boost_json.cpp)
   target_sources(fuzzed_wire INTERFACE ${wire_sources})
+  target_sources(fuzzed_backup INTERFACE ${backup_sources})
 elseif(MESHMQ_FUZZ_LINK_CHECK)
   # The objects, because the library would bring the whole node along.
   target_sources(fuzzed_config INTERFACE $<TARGET_OBJECTS:meshmq_config>)
@@ -49,10 +53,12 @@ elseif(MESHMQ_FUZZ_LINK_CHECK)
   target_sources(fuzzed_jwt INTERFACE ${jwt_sources})
   target_link_libraries(fuzzed_jwt INTERFACE meshmq_boost_json)
   target_sources(fuzzed_wire INTERFACE ${wire_sources})
+  target_sources(fuzzed_backup INTERFACE ${backup_sources})
 else()
   target_link_libraries(fuzzed_config INTERFACE meshmq_config)
   target_link_libraries(fuzzed_jwt INTERFACE meshmq_access)
   target_link_libraries(fuzzed_wire INTERFACE meshmq_node)
+  target_link_libraries(fuzzed_backup INTERFACE meshmq_node)
   meshmq_test(NAME fuzz.replay COMMAND ${CMAKE_SOURCE_DIR}/fuzz/run.py ${CMAKE_BINARY_DIR} --replay)
   set_tests_properties(fuzz.replay PROPERTIES LABELS unit TIMEOUT 300)
 endif()
@@ -73,12 +79,14 @@ meshmq_fuzzer(journal DEPS meshmq_broker)
 meshmq_fuzzer(streams DEPS meshmq_broker)
 meshmq_fuzzer(jwt DEPS meshmq_broker meshmq_sasl fuzzed_jwt)
 meshmq_fuzzer(backup_manifest DEPS meshmq_compression SOURCES ${src}/node/backup/manifest.cpp)
+meshmq_fuzzer(backup_rows DEPS meshmq_broker meshmq_compression fuzzed_backup fuzzed_wire)
 meshmq_fuzzer(hocon DEPS meshmq_hocon)
 meshmq_fuzzer(emqx5_export DEPS meshmq_broker meshmq_erldist meshmq_hocon meshmq_sasl meshmq_compression
               SOURCES ${src}/admin/data/emqx5_export.cpp ${src}/admin/data/emqx5_tables.cpp
                       ${src}/admin/data/mnesia_backup.cpp ${src}/admin/data/tar_archive.cpp
                       ${src}/admin/context/role_names.cpp ${src}/node/access/role_names.cpp)
 meshmq_fuzzer(config DEPS meshmq_broker meshmq_front meshmq_hocon meshmq_rule meshmq_topic fuzzed_config)
+meshmq_fuzzer(translations DEPS meshmq_broker meshmq_front meshmq_hocon meshmq_rule meshmq_topic fuzzed_config)
 
 # Writes first inputs, in the encoders' own words: fuzz_seeds DIRECTORY
 add_executable(

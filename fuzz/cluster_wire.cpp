@@ -1,6 +1,7 @@
 // What nodes say to each other and what they keep on disk: what is accepted comes out of the encoder
 // unchanged.
 
+#include "broker/session/session_attributes.hpp"
 #include "broker/transfer/session_snapshot.hpp"
 #include "cluster/contract/membership.hpp"
 #include "cluster/contract/wire.hpp"
@@ -8,6 +9,7 @@
 #include "fuzz.hpp"
 #include "mqtt/message.hpp"
 #include "node/exclusive/exclusive_rows.hpp"
+#include "node/forwarding/recovery_wire.hpp"
 #include "node/replication/replica_wire.hpp"
 #include "node/sessions/moves/session_wire.hpp"
 #include "node/wills/will_rows.hpp"
@@ -73,8 +75,23 @@ void run_copied_rows(std::string_view bytes) {
   });
 }
 
+void run_filters(std::string_view bytes) {
+  const ExactCopy copy(bytes);
+  ByteReader r(copy.bytes());
+  for (const std::string_view filter : node::recovery_wire::read_filters(r)) FUZZ_CHECK(!filter.empty());
+  FUZZ_CHECK(!r.ok() || r.at_end());
+}
+
+/// These include suspended subscriptions and the state of a stream.
+void run_attributes(std::string_view bytes) {
+  const broker::SessionAttributes attributes = broker::decode_attributes(ExactCopy(bytes).bytes());
+  broker::Session session;
+  broker::apply_attributes(attributes, session);
+  FUZZ_CHECK(session.suspended_count() == attributes.suspended.size());
+}
+
 void run(Input input) {
-  const std::size_t what = input.below(11);
+  const std::size_t what = input.below(14);
   const std::string_view bytes = input.rest();
   switch (what) {
     case 0:
@@ -100,8 +117,14 @@ void run(Input input) {
       return check_round_trip(bytes, node::replica_wire::decode, node::replica_wire::encode);
     case 9:
       return run_copied_rows(bytes);
-    default:
+    case 10:
       return run_session_image(bytes, 500);
+    case 11:
+      return check_round_trip(bytes, node::recovery_wire::decode, node::recovery_wire::encode);
+    case 12:
+      return run_filters(bytes);
+    default:
+      return run_attributes(bytes);
   }
 }
 

@@ -1,7 +1,9 @@
 // First inputs about durable sessions: a journal, frames about its copy, an image with a lineage.
 
 #include "broker/journal/journal_rows.hpp"
+#include "broker/session/session_attributes.hpp"
 #include "broker/transfer/session_snapshot.hpp"
+#include "node/forwarding/recovery_wire.hpp"
 #include "node/replication/replica_wire.hpp"
 #include "seeds.hpp"
 
@@ -61,6 +63,11 @@ void add_journal(Seeds& seeds, broker::Session& session) {
   add(RowKind::hint, 8, broker::hint_value({8, "b", outgoing.message}));
   for (const std::string& how : {"\0\0\0"s, "\0\0"s + counted("1"), "\1\x7F\0"s, "\2\x80\0"s})
     seeds.add("journal", how + rows);
+  const std::string position(24, '\1');
+  add(RowKind::position, 0, broker::new_row_value() + position);
+  add(RowKind::statuses, 0, "\1\1\1\0\1b"s + std::string(8, '\0') + position);
+  add(RowKind::replica, 1, handoff + position + std::string(8, '\0'));
+  for (const char renames : {'\0', '\1'}) seeds.add("backup_rows", renames + rows);
 }
 
 void add_copy_frames(Seeds& seeds) {
@@ -81,6 +88,22 @@ void add_copy_frames(Seeds& seeds) {
   for (const wire::Frame& frame : frames) seeds.add("cluster_wire", "\x08" + wire::encode(frame));
 }
 
+void add_recovery_frames(Seeds& seeds) {
+  const node::RecoveryTask task{node::RecoveryTask::Kind::promoting, "b", 1000, 2, 300};
+  seeds.add("cluster_wire", "\x0B" + node::recovery_wire::encode({{task}, true}));
+  seeds.add("cluster_wire", "\x0C\0\0\0\3t/#\0\0\0\1u"s);
+}
+
+void add_attributes(Seeds& seeds) {
+  const broker::Config zone;
+  broker::Session session;
+  session.zone = &zone;
+  session.is_enforced = true;
+  session.ensure_suspension().filters = {{"t/#", 1}};
+  session.ensure_stream_state().epochs = {{1, 2}};
+  seeds.add("cluster_wire", "\x0D" + broker::encode_attributes(session));
+}
+
 }  // namespace
 
 void add_durable_seeds(Seeds& seeds) {
@@ -91,6 +114,8 @@ void add_durable_seeds(Seeds& seeds) {
     seeds.add("cluster_wire", kind + with_former_owners(image, session, "a", {}));
   add_journal(seeds, session);
   add_copy_frames(seeds);
+  add_recovery_frames(seeds);
+  add_attributes(seeds);
 }
 
 }  // namespace meshmq::fuzz

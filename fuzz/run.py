@@ -22,11 +22,11 @@ import tarfile
 HERE = pathlib.Path(__file__).resolve().parent
 NAMES = (
     "codec topics session proxy_header scram websocket erlang cluster_wire journal jwt hocon config rule_sql "
-    "emqx5_export exhook sparkplug backup_manifest streams"
+    "emqx5_export exhook sparkplug backup_manifest backup_rows streams translations"
 ).split()
 INPUT_BYTES_MAX = 4096
 # Where long inputs only cost time.
-SHORTER = {"config": 500, "session": 1000}
+SHORTER = {"config": 500, "session": 1000, "translations": 1000}
 MEMORY_MB_MAX = 1024
 # Of the clock: beside other work a fuzzer may wait for long.
 SECONDS_PER_INPUT_MAX = 60

@@ -187,6 +187,27 @@ void add_rule_sql(Seeds& seeds) {
   }
 }
 
+void add_mosquitto_translations(Seeds& seeds) {
+  const auto add = [&](const std::string& text) { seeds.add("translations", "\0listener 1883\n"s + text); };
+  add("acl_file /a\npersistent_client_expiration 90s\nconnection b\naddress h:1883\ntopic # both 1 x/ y/\n");
+  add("plugin_load u /mosquitto_password_file.so\nplugin_opt_password_file /u\nplugin_use u\nlistener 2\n"
+      "listener_allow_anonymous true\nglobal_plugin /mosquitto_acl_file.so\nplugin_opt_acl_file /a\n");
+  add("plugin /mosquitto_dynamic_security.so\nplugin_opt_config_file /d\n\0{\"changeIndex\":1}"s);
+  add("auth_plugin /go-auth.so\nauth_opt_backends jwt, mongo\nauth_opt_jwt_mode remote\nauth_opt_jwt_host h\n"
+      "auth_opt_jwt_port 80\nauth_opt_jwt_getuser_uri /u\nauth_opt_jwt_aclcheck_uri /a\n"
+      "auth_opt_mongo_host h\nauth_opt_hasher bcrypt\nauth_opt_cache true\n");
+  add("auth_plugin /auth-plug.so\nauth_opt_backends http\nauth_opt_http_ip h\nauth_opt_http_port 80\n"
+      "auth_opt_http_getuser_uri /u\nauth_opt_http_superuser_uri /s\nauth_opt_http_aclcheck_uri /a\n");
+}
+
+void add_emqx_translations(Seeds& seeds) {
+  seeds.add("translations", "\1listener.tcp.external = 1883\ninclude more.conf\n\0allow_anonymous = true\n"s);
+  seeds.add("translations",
+            "\2listeners.tcp.a { bind = 1884, enable = false, max_conn_rate = 5 }\n"
+            "authentication = [{ mechanism = jwt, algorithm = hmac-based, secret = s, enable = false }]\n"
+            "authorization.sources = [{ type = http, method = post, url = \"http://h/a\" }]\n");
+}
+
 void add_config(Seeds& seeds) {
   seeds.add("config", "node.name = meshmq@127.0.0.1\nnode.cookie = secret\nnode.workers = 2\n");
   seeds.add("config", "listener.tcp.external = 0.0.0.0:1883\nlistener.tcp.external.max_connections = 10\n");
@@ -215,6 +236,8 @@ int main(int argc, char** argv) {
   meshmq::fuzz::add_backup_manifest(seeds);
   meshmq::fuzz::add_hocon(seeds);
   meshmq::fuzz::add_config(seeds);
+  meshmq::fuzz::add_mosquitto_translations(seeds);
+  meshmq::fuzz::add_emqx_translations(seeds);
   meshmq::fuzz::add_jwt(seeds);
   meshmq::fuzz::add_protobuf(seeds);
   meshmq::fuzz::add_rule_sql(seeds);

@@ -24,7 +24,7 @@ inline std::string counted(std::string_view text) {
   return static_cast<char>(text.size()) + std::string(text);
 }
 
-/// For fuzz_journal and fuzz_cluster_wire.
+/// For fuzz_journal, fuzz_backup_rows and fuzz_cluster_wire.
 void add_durable_seeds(Seeds& seeds);
 /// For fuzz_cluster_wire and fuzz_erlang.
 void add_wire_seeds(Seeds& seeds);

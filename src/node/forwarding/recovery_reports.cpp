@@ -60,31 +60,14 @@ void RecoveryReports::tick(Now now) {
 }
 
 void RecoveryReports::tell(const std::vector<std::string>& nodes) {
-  std::string bytes;
-  ByteWriter w(bytes);
-  write(w, PeerFrame::recovery);
-  w.u8(own().keeps_routes ? 1 : 0);
-  w.varint(own().tasks.size());
-  for (const RecoveryTask& task : own().tasks) {
-    w.u8(static_cast<std::uint8_t>(task.kind));
-    w.bytes16(task.peer);
-    for (const std::uint64_t amount : {task.bytes, task.sessions, task.bytes_done}) w.varint(amount);
-  }
+  const std::string bytes = recovery_wire::encode(own());
   for (const std::string& node : nodes) {
     if (cluster_.has_feature(node, cluster::wire::feature_recovery)) (void)cluster_.send_message(node, bytes);
   }
 }
 
 void RecoveryReports::frame(const std::string& node, std::string_view bytes, Now) {
-  ByteReader r(bytes.substr(1));
-  Report report;
-  report.keeps_routes = r.u8() != 0;
-  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) {
-    RecoveryTask task{static_cast<RecoveryTask::Kind>(r.u8()), std::string(r.bytes16()), r.varint(),
-                      r.varint(), r.varint()};
-    if (task.kind <= RecoveryTask::Kind::moving) report.tasks.push_back(std::move(task));
-  }
-  if (r.ok()) reports_[node] = std::move(report);
+  if (auto report = recovery_wire::decode(bytes)) reports_[node] = std::move(*report);
 }
 
 void RecoveryReports::peer(const PeerEvent& event, Now) {

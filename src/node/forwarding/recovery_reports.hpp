@@ -10,6 +10,7 @@
 #include "cluster/cluster.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/journal_messages.hpp"
+#include "node/forwarding/recovery_wire.hpp"
 
 namespace meshmq::node {
 
@@ -47,10 +48,7 @@ class RecoveryReports final : public ControlPart {
   void tick(Now now) override;
 
  private:
-  struct Report {
-    std::vector<RecoveryTask> tasks;
-    bool keeps_routes = false;
-  };
+  using Report = recovery_wire::Report;
   using TaskKey = std::pair<RecoveryTask::Kind, std::string>;
 
   Report& own() { return reports_[cluster_.membership().self()]; }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "node/forwarding/recovery_wire.hpp"
+
 namespace meshmq::node {
 
 namespace {
@@ -86,10 +88,8 @@ void StoppedMembers::receive(const std::string& node, ByteReader& r) {
   Member& member = it->second;
   const auto page = static_cast<Page>(r.u8());
   const std::uint64_t incarnation = r.u64();
-  while (r.ok() && !r.at_end()) {
-    if (const std::string_view filter = r.bytes32(); !filter.empty())
-      member.supplied->add(filter, supplied_slot);
-  }
+  for (const std::string_view filter : recovery_wire::read_filters(r))
+    member.supplied->add(filter, supplied_slot);
   if (r.ok() && page == Page::more) return ask(it->first, member);
   if (r.ok() && page == Page::last) member.incarnation = incarnation;
   member.supplier.clear();
