@@ -46,10 +46,15 @@ ReadyPipe::~ReadyPipe() {
   if (fd_ >= 0) ::close(fd_);
 }
 
+void ReadyPipe::write_line(std::string_view text) const {
+  const std::string line = std::string(text) + "\n";
+  // If the reader has gone, the message is not needed.
+  if (fd_ >= 0 && ::write(fd_, line.data(), line.size()) < 0) errno = 0;
+}
+
 void ReadyPipe::say(const std::string& text) {
   if (fd_ < 0) return;
-  // If the reader has gone, the message is not needed.
-  if (::write(fd_, text.data(), text.size()) < 0) errno = 0;
+  write_line(text);
   ::close(fd_);
   fd_ = -1;
 }
@@ -69,7 +74,9 @@ Result<std::string> daemonise(const std::string& console_file, std::chrono::seco
   }
   ::close(ends[1]);
   bool in_time = false;
-  const std::string line = read_line(ends[0], std::chrono::steady_clock::now() + wait, in_time);
+  std::string line(ReadyPipe::progress_line);
+  while (line == ReadyPipe::progress_line)
+    line = read_line(ends[0], std::chrono::steady_clock::now() + wait, in_time);
   ::close(ends[0]);
   if (line.starts_with(ReadyPipe::ready_prefix)) return line.substr(ReadyPipe::ready_prefix.size());
   if (!in_time)

@@ -10,7 +10,8 @@
 
 namespace meshmq::server {
 
-/// The pipe through which the child reports, once, whether it has started.
+/// The pipe through which the child reports its progress and, once, whether it has started. With a
+/// descriptor of -1, nothing is reported.
 class ReadyPipe {
  public:
   explicit ReadyPipe(int fd) : fd_(fd) {}
@@ -18,14 +19,18 @@ class ReadyPipe {
   ReadyPipe& operator=(const ReadyPipe&) = delete;
   ~ReadyPipe();
   static constexpr std::string_view ready_prefix = "ready:";
+  static constexpr std::string_view progress_line = "progress";
 
+  /// Restarts the parent's timeout.
+  void progress() const { write_line(progress_line); }
   /// `warning`: a line for the operator, or empty.
-  void ready(const std::string& warning) { say(std::string(ready_prefix) + warning + "\n"); }
+  void ready(const std::string& warning) { say(std::string(ready_prefix) + warning); }
   /// A line for the operator.
-  void failed(const std::string& why) { say(why + "\n"); }
+  void failed(const std::string& why) { say(why); }
 
  private:
   void say(const std::string& text);
+  void write_line(std::string_view text) const;
   int fd_;
 };
 

@@ -163,12 +163,9 @@ LogOutputOptions log_options(const config::Config& config, bool to_console) {
   return options;
 }
 
-using Report = std::function<void(const std::string&)>;
-
-/// Runs a node until it is told to stop. `ready` is called once it has started, with a warning if it refuses
+/// Runs a node until it is told to stop. `parent` learns when it has started, with a warning if it refuses
 /// clients. Returns the exit status, or why it does not start.
-Result<int> start_and_run(const Options& options, Configured configured, bool to_console,
-                          const Report& ready) {
+Result<int> start_and_run(const Options& options, Configured configured, bool to_console, ReadyPipe& parent) {
   std::signal(SIGPIPE, SIG_IGN);
   config::Loaded& loaded = configured.loaded;
   const OwnLines lines(loaded.config);
@@ -195,7 +192,8 @@ Result<int> start_and_run(const Options& options, Configured configured, bool to
                        .request = std::move(configured.request),
                        .settings = std::move(loaded.merged),
                        .ports_file = options.ports_file.value_or(""),
-                       .say = [lines](const std::string& line) { lines.say(line); }},
+                       .say = [lines](const std::string& line) { lines.say(line); },
+                       .on_progress = [&parent] { parent.progress(); }},
                       *data, **log, **records);
   if (const auto started = process.start(); !started) {
     data->remove(config::RunFile::name);
@@ -210,9 +208,9 @@ Result<int> start_and_run(const Options& options, Configured configured, bool to
   }
   net::give_way_to_workers();
   const HeapTrimmer trimmer;
-  ready(process.store_is_damaged()
-            ? "The store is damaged, and the node refuses all clients: see `meshmq_ctl alarms list`"
-            : "");
+  parent.ready(process.store_is_damaged()
+                   ? "The store is damaged, and the node refuses all clients: see `meshmq_ctl alarms list`"
+                   : "");
   const std::string lost = process.run();
   if (!lost.empty()) data->write_exit_note(lost);
   data->remove(config::RunFile::name);
@@ -220,12 +218,14 @@ Result<int> start_and_run(const Options& options, Configured configured, bool to
   return lost.empty() ? success : exit_failure;
 }
 
-/// `failed` is called when the log has been written out, so that the reason is the last line.
-int run_node(const Options& options, Configured configured, bool to_console, const Report& ready,
-             const Report& failed) {
-  const Result<int> status = start_and_run(options, std::move(configured), to_console, ready);
-  if (!status) failed(status.error().message);
-  return status.value_or(exit_failure);
+/// A failure is reported after the log has been written out, so that the reason is the last line.
+int run_node(const Options& options, Configured configured, bool to_console, ReadyPipe& parent) {
+  const OwnLines lines(configured.loaded.config);
+  const Result<int> status = start_and_run(options, std::move(configured), to_console, parent);
+  if (status) return *status;
+  lines.complain(status.error().message);
+  parent.failed(status.error().message);
+  return exit_failure;
 }
 
 /// Loads the configuration or prints every mistake in it.
@@ -254,9 +254,8 @@ int foreground(const Options& options) {
   const OwnLines lines(configured.loaded.config);
   for (const std::string& error : configured.loaded.errors) lines.complain(error);
   if (!configured.loaded.errors.empty()) return exit_failure;
-  return run_node(
-      options, std::move(configured), true, [](const std::string&) {},
-      [&](const std::string& why) { lines.complain(why); });
+  ReadyPipe no_parent(-1);
+  return run_node(options, std::move(configured), true, no_parent);
 }
 
 int start(const Options& options) {
@@ -266,14 +265,8 @@ int start(const Options& options) {
     const std::string output = console_file(loaded.config);
     std::error_code error;
     std::filesystem::create_directories(std::filesystem::path(output).parent_path(), error);
-    const OwnLines lines(loaded.config);
     const Result<std::string> warning = daemonise(output, start_wait, [&](ReadyPipe& pipe) {
-      return run_node(
-          options, std::move(configured), false, [&](const std::string& text) { pipe.ready(text); },
-          [&](const std::string& reason) {
-            lines.complain(reason);
-            pipe.failed(reason);
-          });
+      return run_node(options, std::move(configured), false, pipe);
     });
     if (!warning)
       return complain(

@@ -70,10 +70,11 @@ ServiceManager::ServiceManager(boost::asio::io_context& io, std::function<std::v
                                Logger log)
     : turns_(std::move(turns)), log_(log), timer_(io), interval_(watchdog_time() / 2) {}
 
-void ServiceManager::starting(const std::string& status) {
-  constexpr std::chrono::microseconds extension = std::chrono::minutes(5);
-  if (std::exchange(start_status_, status) != status)
-    notify(fmt::format("STATUS={}\nEXTEND_TIMEOUT_USEC={}", status, extension.count()));
+bool ServiceManager::starting(const std::string& status) {
+  constexpr std::chrono::microseconds more_time = std::chrono::minutes(5);
+  if (std::exchange(start_status_, status) == status) return false;
+  notify(fmt::format("STATUS={}\nEXTEND_TIMEOUT_USEC={}", status, more_time.count()));
+  return true;
 }
 
 void ServiceManager::ready(const std::string& status) {

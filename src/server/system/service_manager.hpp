@@ -41,7 +41,8 @@ class ServiceManager {
                  Logger log = {});
 
   /// Before ready(); to be called regularly. A new status is progress, which extends TimeoutStartSec=.
-  void starting(const std::string& status);
+  /// Returns whether it is new.
+  bool starting(const std::string& status);
   bool has_started() const { return started_; }
   /// Clients are accepted, or are again after reloading().
   void ready(const std::string& status);

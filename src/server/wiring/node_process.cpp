@@ -507,8 +507,8 @@ void NodeProcess::Impl::tick(std::chrono::microseconds late) {
   pins_.tick(*context_);
   if (!stopping_) access_->tick(net::read_clock());
   former_.tick(*context_);
-  if (!service_.has_started() && !stopping_ && !control_->status().recovery.empty())
-    service_.starting(service_status());
+  const bool recovers = !service_.has_started() && !stopping_ && !control_->status().recovery.empty();
+  if (recovers && service_.starting(service_status())) options_.on_progress();
   BlockCache::trim();
 }
 

@@ -21,6 +21,8 @@ struct NodeOptions {
   std::string ports_file;   ///< where the real ports are written once all listeners accept; empty: nowhere
   /// A line for the operator's console: what starts and stops.
   std::function<void(const std::string&)> say;
+  /// Called whenever a recovery for which start() waits has advanced.
+  std::function<void()> on_progress = [] {};
 };
 
 /// The calling thread becomes the control thread. `data`, `log` and `records` must outlive it.
