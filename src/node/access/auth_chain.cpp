@@ -133,21 +133,32 @@ void AuthChain::abandon(const Asker& asker, Now now) {
   context_.now = now;
   const auto found = question_of_.find(asker);
   if (found == question_of_.end()) return;
-  waiting_.at(found->second).abandoned = true;
-  refuse_if_queued(found->second);
+  const AuthQuestionId id = found->second;
+  Client& client = waiting_.at(id);
+  client.abandoned = true;
+  // A script half-closes right after CONNECT. A client that closes later has timed out, and admitting it
+  // would take the session from its retry on another node.
+  constexpr Duration half_close_delay_max = std::chrono::milliseconds(500);
+  const bool timed_out = now.mono - client.since >= half_close_delay_max;
+  if (timed_out && context_.config.drop_closed_logins) return refuse_closed(id);
+  refuse_if_queued(id);
 }
 
 void AuthChain::refuse_if_queued(AuthQuestionId id) {
-  AuthSource& source = *waiting_.at(id).walk->source();
-  if (!source.abandon(id)) return;
+  if (!waiting_.at(id).walk->source()->abandon(id)) return;
   if (!context_.config.drop_closed_logins) {
     ++closed_logins_kept_;
     return;
   }
+  refuse_closed(id);
+}
+
+void AuthChain::refuse_closed(AuthQuestionId id) {
+  AuthSource& source = *waiting_.at(id).walk->source();
   const Asker asker = take_waiting(id).asker;
   source.cancel(id);
   decided_(asker, {.reason = mqtt::ReasonCode::server_busy,
-                   .why = "the client closed the connection while its login was queued"});
+                   .why = "the client closed the connection during its login"});
 }
 
 void AuthChain::forget(const broker::Forgetting& what, Now now) {

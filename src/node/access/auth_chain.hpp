@@ -60,7 +60,7 @@ class AuthChain {
   void try_out(broker::AdmissionRequest request, std::string only, Now now, Tried tried);
   void withdraw(const Asker& asker);
   /// The client has closed its side of the connection. It may still read a response, so it is refused only
-  /// where it would wait in a queue, and only with auth.drop_closed_logins.
+  /// if it has timed out or would wait in a queue, and only with auth.drop_closed_logins.
   void abandon(const Asker& asker, Now now);
   /// How many logins have stayed in a queue because auth.drop_closed_logins is off.
   std::uint64_t closed_logins_kept() const { return closed_logins_kept_; }
@@ -87,6 +87,7 @@ class AuthChain {
   std::unique_ptr<AuthWalk> make_walk(AuthWalk::Plan plan);
   void go_on(Client client);
   void refuse_if_queued(AuthQuestionId id);
+  void refuse_closed(AuthQuestionId id);
   void give_up_late(Now now);
   void take_answers();
   Client take_waiting(AuthQuestionId id);
