@@ -42,7 +42,7 @@ std::optional<AuthAnswer> BackendGate::ask(AuthQuestionId id, const AuthQuestion
     return std::nullopt;
   }
   queries_.emplace(query, Query{*key, question, {id}});
-  queue_.emplace(question.since, query);
+  queue_of(question).emplace(question.since, query);
   places_.set_places(context_.config.auth_pending_max);
   const auto place = places_.take(query, share_of_address(question.address));
   places_.set_served(query, true);
@@ -70,7 +70,22 @@ void BackendGate::cancel(AuthQuestionId id) {
   askers.erase(id);
   if (!askers.empty()) return;
   if (backend_->withdraw(asker.mapped())) running_.erase(asker.mapped());
-  if (!running_.contains(asker.mapped())) finish(asker.mapped(), {});
+  if (!running_.contains(asker.mapped())) return finish(asker.mapped(), {});
+  // Closed logins that stay queued must keep their order, or they would take the sessions of their retries.
+  if (context_.config.drop_closed_logins) shorten_login_wait(asker.mapped());
+}
+
+void BackendGate::shorten_login_wait(AuthQuestionId query) {
+  constexpr Duration backlog_wait = std::chrono::milliseconds(500);
+  const AuthQuestion& question = queries_.at(query).question;
+  if (question.about != About::connect) return;
+  const Duration waited = running_.at(query) - question.since;
+  if (context_.now.mono < login_wait_expires_) {
+    login_wait_max_ = std::min(login_wait_max_, waited / 2);
+  } else if (waited >= backlog_wait) {
+    login_wait_max_ = waited / 2;
+    login_wait_expires_ = context_.now.mono + context_.config.auth_timeout / 2;
+  }
 }
 
 bool BackendGate::abandon(AuthQuestionId id) {
@@ -114,21 +129,34 @@ std::string BackendGate::trouble() const {
   return down ? stats_.last_error : backend_->trouble();
 }
 
+/// In a queue that is longer than its clients wait, the oldest login belongs to a client that is about to
+/// leave. Other queries never yield, because their clients are already authenticated.
+AuthQuestionId BackendGate::next_queued() const {
+  if (queued_logins_.empty()) return queued_others_.begin()->second;
+  auto login = queued_logins_.begin();
+  if (context_.now.mono < login_wait_expires_) {
+    login = queued_logins_.lower_bound({context_.now.mono - login_wait_max_, AuthQuestionId()});
+    if (login == queued_logins_.end()) --login;
+  }
+  return queued_others_.empty() ? login->second : std::min(*login, *queued_others_.begin()).second;
+}
+
 void BackendGate::run_queued() {
-  while (!queue_.empty()) {
-    const AuthQuestionId id = queue_.begin()->second;
+  while (!queued_logins_.empty() || !queued_others_.empty()) {
+    const AuthQuestionId id = next_queued();
+    const AuthQuestion& question = queries_.at(id).question;
     const bool has_room = running_.size() < traits_.parallel;
-    const std::string& user = user_asked_about(queries_.at(id).question);
+    const std::string& user = user_asked_about(question);
     if (!has_room && !breaker_.is_open_for(user)) return;
     if (!has_room || !breaker_.lets_pass(user, context_.now.mono)) {
       finish(id, AuthAnswer::failed(stats_.last_error + " (not retried yet)"));
       continue;
     }
-    queue_.erase(queue_.begin());
+    queue_of(question).erase({question.since, id});
     places_.leave(id);
     running_[id] = context_.now.mono;
     ++stats_.queries;
-    if (auto answer = backend_->ask(id, queries_.at(id).question)) settle(id, *std::move(answer));
+    if (auto answer = backend_->ask(id, question)) settle(id, *std::move(answer));
   }
 }
 
@@ -161,7 +189,7 @@ void BackendGate::settle(AuthQuestionId id, AuthAnswer answer) {
 void BackendGate::finish(AuthQuestionId id, const AuthAnswer& answer) {
   const auto ended = queries_.extract(id);
   const Query& query = ended.mapped();
-  queue_.erase({query.question.since, id});
+  queue_of(query.question).erase({query.question.since, id});
   places_.leave(id);
   query_by_key_.erase(query.key);
   for (const AuthQuestionId asker : query.askers) {

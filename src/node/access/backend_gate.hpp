@@ -79,6 +79,8 @@ class BackendGate final : public AuthSource {
     AuthQuestion question;
     std::set<AuthQuestionId> askers;
   };
+  /// Ordered by AuthQuestion::since.
+  using Queue = std::set<std::pair<TimePoint, AuthQuestionId>>;
 
   /// nullopt if the client lacks a value that the backend needs.
   std::optional<std::string> key_of(const AuthQuestion& question) const;
@@ -86,6 +88,13 @@ class BackendGate final : public AuthSource {
   std::string describe(const AuthQuestion& question) const;
   Duration lifetime(const Query& query, const AuthAnswer& answer) const;
   AuthAnswer ask_local(AuthQuestionId id, const AuthQuestion& question);
+  Queue& queue_of(const AuthQuestion& question) {
+    return question.about == AuthQuestion::About::connect ? queued_logins_ : queued_others_;
+  }
+  /// Notes that this running query started too late for its clients.
+  void shorten_login_wait(AuthQuestionId query);
+  /// Requires a queued query.
+  AuthQuestionId next_queued() const;
   void run_queued();
   /// Completes a query that was sent.
   void settle(AuthQuestionId id, AuthAnswer answer);
@@ -102,9 +111,12 @@ class BackendGate final : public AuthSource {
   std::map<AuthQuestionId, Query> queries_;
   std::map<std::string, AuthQuestionId> query_by_key_;
   std::map<AuthQuestionId, AuthQuestionId> query_by_asker_;
-  std::set<std::pair<TimePoint, AuthQuestionId>> queue_;  ///< by AuthQuestion::since
-  FairSlots<AuthQuestionId> places_{0};                   ///< of the queue
-  std::map<AuthQuestionId, TimePoint> running_;           ///< with their start times
+  Queue queued_logins_;
+  Queue queued_others_;
+  Duration login_wait_max_{};  ///< logins that have waited longer yield to newer ones
+  TimePoint login_wait_expires_{};
+  FairSlots<AuthQuestionId> places_{0};          ///< of both queues
+  std::map<AuthQuestionId, TimePoint> running_;  ///< with their start times
 };
 
 }  // namespace meshmq::node

@@ -84,6 +84,18 @@ class SlowBackend(SceneTest):
         self.start("off")
         self.assertEqual(self.connack_after_a_timeout(), OK)
 
+    def test_old_logins_yield_after_a_query_started_too_late(self):
+        self.start("on")
+        first, late, old = map(self.begin, ["first", "late", "old"])
+        time.sleep(CLIENT_TIMEOUT)
+        self.backend.responses.release()
+        self.assertEqual([self.next_request(), self.next_request()], ["first", "late"])
+        self.time_out(late)
+        new = self.begin("new")
+        self.backend.responses.release(3)
+        self.assertEqual([client.wait_connack() for client in (first, old, new)], [OK] * 3)
+        self.assertEqual([self.next_request(), self.next_request()], ["new", "old"])
+
 
 if __name__ == "__main__":
     main()
