@@ -85,6 +85,8 @@ void ConnectionTable::adopt(MovedConnection connection) {
     c->state = State::opening;
     c->transport->peer.name = std::move(connection.peername);
     set_deadline(*c, c->ledger->handshake_timeout);
+    const auto& stage = c->transport->stage;
+    if (stage && stage->awaits_key_exchange()) adopted_key_exchanges_us_ += key_exchange_us_;
   } else {
     introduce(*c,
               c->transport ? broker::Peer(c->transport->peer) : broker::Peer{.name = connection.peername});

@@ -92,6 +92,8 @@ class ConnectionTable final : public broker::Output {
   bool turn_is_full() const { return turn_read_ >= turn_read_max || write_is_due(); }
   /// The total time spent in the handshakes of stages.
   std::uint64_t handshake_us() const { return handshake_us_; }
+  /// The estimated total time of the key exchanges of all connections adopted so far.
+  std::uint64_t adopted_key_exchanges_us() const { return adopted_key_exchanges_us_; }
   /// Whether any connection was read, written or closed in this iteration.
   bool has_worked() const { return turn_read_ > 0 || turn_flushed_; }
   /// Whether this iteration has served only the connection that was served last before it.
@@ -233,6 +235,8 @@ class ConnectionTable final : public broker::Output {
   SocketBatch batch_;
   HandshakeShedding shedding_;
   std::uint64_t handshake_us_ = 0;
+  std::uint64_t key_exchange_us_ = 0;  ///< a moving average
+  std::uint64_t adopted_key_exchanges_us_ = 0;
 
   std::unique_ptr<char[]> input_ = std::make_unique<char[]>(carried_bytes_max + input_bytes_max);
   OutputPool pool_;
