@@ -70,12 +70,10 @@ bool ConnectionTable::sheds_handshake(Connection& c) {
 
 StageStatus ConnectionTable::continue_handshake(Stage& stage, std::string_view& bytes, StageIo& io) {
   turn_read_ += handshake_bytes;
-  const bool awaited = stage.awaits_key_exchange();
+  if (!stage.awaits_key_exchange()) return stage.receive(bytes, io);
   const std::uint64_t began = monotonic_us();
   const StageStatus status = stage.receive(bytes, io);
-  const std::uint64_t took_us = monotonic_us() - began;
-  handshake_us_ += took_us;
-  if (awaited && !stage.awaits_key_exchange()) key_exchange_us_ = (7 * key_exchange_us_ + took_us) / 8;
+  if (!stage.awaits_key_exchange()) key_exchange_us_ = (7 * key_exchange_us_ + monotonic_us() - began) / 8;
   return status;
 }
 

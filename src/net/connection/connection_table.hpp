@@ -90,8 +90,6 @@ class ConnectionTable final : public broker::Output {
   const TurnReads& turn_reads() const { return turn_reads_; }
   /// Whether this event-loop iteration has used its share of work.
   bool turn_is_full() const { return turn_read_ >= turn_read_max || write_is_due(); }
-  /// The total time spent in the handshakes of stages.
-  std::uint64_t handshake_us() const { return handshake_us_; }
   /// The estimated total time of the key exchanges of all connections adopted so far.
   std::uint64_t adopted_key_exchanges_us() const { return adopted_key_exchanges_us_; }
   /// Whether any connection was read, written or closed in this iteration.
@@ -234,7 +232,6 @@ class ConnectionTable final : public broker::Output {
   std::vector<Connection*> batched_;  ///< one for each call of batch_
   SocketBatch batch_;
   HandshakeShedding shedding_;
-  std::uint64_t handshake_us_ = 0;
   std::uint64_t key_exchange_us_ = 0;  ///< a moving average
   std::uint64_t adopted_key_exchanges_us_ = 0;
 

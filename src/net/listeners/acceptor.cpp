@@ -41,12 +41,10 @@ void Acceptor::pause(Duration duration) {
 
 void Acceptor::on_ready() {
   const Now now = loop_.turn();
-  // The share ignores the time of handshakes, or a storm of them would raise its own share.
-  const auto clock_us = [this] { return monotonic_us() - loop_.connections().handshake_us(); };
   // Each step of a login waits for the key exchanges of a whole batch.
   constexpr std::uint64_t batch_us_max = 32'000;
   const std::uint64_t batch_end_us = loop_.connections().adopted_key_exchanges_us() + batch_us_max;
-  for (std::uint64_t left = share_.take(clock_us()); left > 0; --left) {
+  for (std::uint64_t left = share_.take(monotonic_us()); left > 0; --left) {
     if (loop_.connections().adopted_key_exchanges_us() >= batch_end_us) break;
     switch (accept_one(now)) {
       case Outcome::accepted:
@@ -60,7 +58,7 @@ void Acceptor::on_ready() {
         return pause(shared_->rate.pause());
     }
   }
-  share_.used_up(clock_us());
+  share_.used_up(monotonic_us());
 }
 
 Acceptor::Outcome Acceptor::accept_one(Now now) {
