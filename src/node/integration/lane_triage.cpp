@@ -1,19 +1,11 @@
 #include "node/integration/lane_triage.hpp"
 
 #include <algorithm>
-#include <tuple>
 #include <unordered_set>
 
 namespace meshmq::node {
 
 namespace {
-
-constexpr Duration overtake_interval_max = std::chrono::seconds(30);
-
-bool has_fallbacks(const mqtt::Message& message) {
-  rule::Record record;
-  return record.decode(message) && !record.columns.empty();
-}
 
 bool may_block_key(rule::Outcome outcome) {
   return outcome == rule::Outcome::unavailable || outcome == rule::Outcome::overloaded;
@@ -41,13 +33,12 @@ void LaneTriage::add(broker::LentRecords lent, std::uint64_t parks_seen) {
 void LaneTriage::start_over() {
   for (Entry& entry : entries_) entry.failure.reset();
   interrupted_ = false;
-  step_ = Step::in_order;
+  planner_.start_over();
   evidence_.streak = 0;
   evidence_.rejecting_since.reset();
   evidence_.faulty_actions.clear();
   evidence_.action_success.clear();
   blocking_.reset_times();
-  divisions_[0] = divisions_[1] = {};
   retry_now();
   evidence_.key_pauses = 0;
   if (std::exchange(has_paused_keys_, false)) recall(blocking_.select({}));
@@ -63,7 +54,7 @@ bool LaneTriage::is_failing() const {
 bool LaneTriage::ask_for_more() {
   if (std::ranges::all_of(entries_, &Entry::is_doomed)) return true;
   if (std::ranges::none_of(entries_, &Entry::is_suspect)) return false;
-  // One huge record must not hide those behind it.
+  // One huge record must not hide the records behind it.
   std::size_t bytes = 0;
   for (std::size_t i = 1; i < entries_.size(); ++i) bytes += entries_[i].record->footprint();
   if (entries_.size() < records_max && bytes < bytes_max) return true;
@@ -83,14 +74,14 @@ bool LaneTriage::ask_for_more() {
 std::optional<SinkWrite> LaneTriage::next(TimePoint now) {
   if (is_writing()) return std::nullopt;
   review(now);
-  if (now < resume_at_) return std::nullopt;
-  // The two kinds of writes take turns.
+  if (planner_.is_backing_off(now)) return std::nullopt;
+  // Ordinary writes and the retries of parked keys take turns.
   const bool retries_are_due = retries_.is_due(now) && !detached_.has_retries();
-  if (std::exchange(write_.of_retries, false) || !retries_are_due) choose(now);
+  if (std::exchange(write_.of_retries, false) || !retries_are_due) writing_ = planner_.choose(now);
   if (!is_writing() && retries_are_due) {
     write_.of_retries = true;
     take_retries();
-    choose_batch([](const Entry& entry) { return entry.was_parked; });
+    writing_ = planner_.choose_retries();
   }
   return is_writing() ? std::optional(begin_write(now)) : std::nullopt;
 }
@@ -98,14 +89,15 @@ std::optional<SinkWrite> LaneTriage::next(TimePoint now) {
 SinkWrite LaneTriage::begin_write(TimePoint now) {
   write_ = {++evidence_.clock, evidence_.success, evidence_.streak == 0, write_.of_retries, now};
   SinkWrite write{.was_parked = write_.of_retries,
-                  .may_detach = write_.of_retries || step_ != Step::probe,
+                  .may_detach = write_.of_retries || !planner_.is_probing(),
                   .serial = write_.began};
-  const bool may_skip = !evidence_.faulty_actions.empty() && step_ != Step::retry;
+  const bool may_skip = !evidence_.faulty_actions.empty() && !planner_.is_retrying();
   write.records.reserve(writing_.size());
   for (const std::size_t index : writing_) {
     Entry& entry = entries_[index];
     write.records.push_back(entry.record);
-    entry.skippable = may_skip && evidence_.has_known_fault(*entry.record) && !lacks_room(*entry.record);
+    entry.skippable =
+        may_skip && evidence_.has_known_fault(*entry.record) && !assessor_.lacks_room(*entry.record);
     if (may_skip) write.skippable.push_back(entry.skippable);
     // Until another record has succeeded, retries and probes must take turns.
     if (entry.failure && evidence_.success < entry.failure->last) write.may_detach = false;
@@ -139,7 +131,7 @@ void LaneTriage::review(TimePoint now) {
     Failure& failure = *entry.failure;
     if (!failure.others_succeed_since && evidence_.success_began > failure.first)
       failure.others_succeed_since = now;
-    if (failure.doomed && (failure.first <= evidence_.general_failure || lacks_room(*entry.record)))
+    if (failure.doomed && (failure.first <= evidence_.general_failure || assessor_.lacks_room(*entry.record)))
       failure.doomed = false;
     if (!failure.doomed || (!failure.others_succeed_since && now < failure.since + rejection_wait)) continue;
     if (failure.others_succeed_since) evidence_.note_fault(entry, now);
@@ -148,113 +140,13 @@ void LaneTriage::review(TimePoint now) {
   std::erase_if(entries_, [](const Entry& entry) { return !entry.record; });
 }
 
-void LaneTriage::choose(TimePoint now) {
-  const auto oldest =
-      static_cast<std::size_t>(std::ranges::find_if(entries_, &Entry::is_suspect) - entries_.begin());
-  if (oldest == entries_.size()) {
-    step_ = Step::in_order;
-    probe_skips_[0] = probe_skips_[1] = 0;
-  }
-  if (step_ == Step::in_order) return choose_batch([](const Entry& entry) { return !entry.is_doomed(); });
-  if (step_ == Step::probe) choose_probe(oldest, now);
-  if (is_writing()) return;
-  if (now >= retry_at_) {
-    step_ = Step::retry;
-    writing_.push_back(oldest);
-  } else if (step_ != Step::retry) {
-    step_ = Step::bypass;
-    choose_bypass();
-  }
-}
-
-void LaneTriage::choose_batch(const std::function<bool(const Entry&)>& fits) {
-  const std::size_t limit = std::min<std::size_t>(evidence_.options.batch_size, division().limit());
-  std::size_t bytes = 0;
-  for (std::size_t i = 0; i < entries_.size(); ++i) {
-    if (!fits(entries_[i])) continue;
-    writing_.push_back(i);
-    bytes += entries_[i].record->footprint();
-    if (writing_.size() >= limit || bytes >= batch_bytes_max) return;
-  }
-}
-
-void LaneTriage::choose_bypass() {
-  std::unordered_set<std::uint64_t> blocked;
-  choose_batch([&](const Entry& entry) {
-    if (entry.is_suspect()) blocked.insert(rule::order_of(*entry.record));
-    return !entry.failure && !blocked.contains(rule::order_of(*entry.record));
-  });
-}
-
-/// Actions take turns, and records that have not been tried come first. Failing records often come in runs,
-/// so each probe skips further ahead.
-void LaneTriage::choose_probe(std::size_t oldest, TimePoint now) {
-  std::map<std::uint64_t, std::uint64_t> action_tried;
-  for (std::size_t i = oldest; i < entries_.size(); ++i) {
-    if (!entries_[i].failure) continue;
-    std::uint64_t& tried = action_tried[rule::action_key(*entries_[i].record)];
-    tried = std::max(tried, i == oldest ? entries_[i].failure->first : entries_[i].failure->last);
-  }
-  const bool overtakes = may_overtake(entries_[oldest], now);
-  std::unordered_set<std::uint64_t> clients;
-  std::tuple<std::uint64_t, std::uint64_t, bool> best;
-  std::vector<std::size_t> candidates;
-  for (std::size_t i = 0; i < entries_.size(); ++i) {
-    const Entry& entry = entries_[i];
-    if (entry.is_doomed()) continue;
-    const bool is_behind = !clients.insert(rule::order_of(*entry.record)).second;
-    if (i == oldest || (is_behind && !overtakes)) continue;
-    const std::tuple rank(action_tried[rule::action_key(*entry.record)],
-                          entry.failure ? entry.failure->last : 0, is_behind);
-    if (!candidates.empty() && rank > best) continue;
-    if (std::exchange(best, rank) != rank) candidates.clear();
-    candidates.push_back(i);
-  }
-  if (candidates.empty()) return;
-  std::size_t& skip = probe_skips_[std::get<bool>(best) ? 1 : 0];
-  writing_.push_back(candidates[std::min(skip, candidates.size() - 1)]);
-  skip = std::min(skip * 4 + 1, records_max);
-  const auto age = std::chrono::duration_cast<Duration>(now - entries_[oldest].failure->since);
-  if (std::get<bool>(best)) overtake_at_ = now + std::min(age / 4, overtake_interval_max);
-}
-
-/// A probe directly follows a failed retry, so it breaks a client's order only if the destination recovers
-/// between the two. That would be likely with one that hangs, so such a record is passed only after the
-/// resource's own give_up_after, or a day.
-bool LaneTriage::may_overtake(const Entry& oldest, TimePoint now) const {
-  const Failure& failure = *oldest.failure;
-  if (now < overtake_at_) return false;
-  if (failure.outcome == rule::Outcome::unanswered) {
-    const Duration limit = evidence_.options.give_up_after.value_or(std::chrono::hours(24));
-    if (!blocking_.has_failed_for(*oldest.record, limit, now)) return false;
-  } else if (failure.outcome == rule::Outcome::rejected || evidence_.has_known_fault(*oldest.record)) {
-    return true;
-  }
-  return now >= (failure.others_succeed_since ? *failure.others_succeed_since + patience_with(oldest)
-                                              : failure.since + patience);
-}
-
-Duration LaneTriage::patience_with(const Entry& entry) const {
-  if (has_fallbacks(*entry.record) || evidence_.is_orphan(*entry.record) ||
-      evidence_.faulty_actions.contains(rule::action_key(*entry.record)))
-    return patience;
-  const auto action = evidence_.action_success.find(rule::action_key(*entry.record));
-  return action != evidence_.action_success.end() && action->second > entry.failure->first ? record_patience
-                                                                                           : action_patience;
-}
-
-bool LaneTriage::lacks_room(const mqtt::Message& record) const {
-  return (evidence_.dead_letters_full && !has_fallbacks(record)) ||
-         refused_actions_.contains(rule::action_key(record));
-}
-
 // ---------------------------------------------------------------- what a result means
 
 void LaneTriage::settle(rule::BatchResult result, TimePoint now) {
   write_.lane_time = std::chrono::duration_cast<Duration>(now - write_.began_at);
   if (result.running.empty()) {
     const bool has_parked = apply(std::move(result), now);
-    write_.of_retries ? plan_retries(has_parked, now) : plan(has_parked, now);
+    write_.of_retries ? plan_retries(has_parked, now) : plan(has_parked, false, now);
   } else {
     detach(std::move(result));
   }
@@ -273,7 +165,7 @@ void LaneTriage::detach(rule::BatchResult result) {
   detached_.detach(write_, writing_, entries_);
   detached_.update(write_.began, std::move(result));
   if (write_.of_retries) return return_retries();
-  step_ = Step::bypass;
+  planner_.note_detached();
 }
 
 void LaneTriage::settle_detached(TimePoint now) {
@@ -291,10 +183,7 @@ void LaneTriage::settle_detached(TimePoint now) {
       plan_retries(has_parked, now);
       interrupted_ = interrupted_ && was_interrupted;
     } else {
-      step_ = Step::in_order;
-      plan(has_parked, now);
-      // Other keys may have begun to fail meanwhile.
-      step_ = Step::bypass;
+      plan(has_parked, true, now);
     }
     write_ = last;
   }
@@ -302,29 +191,15 @@ void LaneTriage::settle_detached(TimePoint now) {
   review(now);
 }
 
-/// Adjusts the size of writes. A lasting refusal of a single record becomes that record's own failure.
-void LaneTriage::divide(rule::BatchResult& result) {
-  if (std::ranges::find(result.outcomes, rule::Outcome::written) != result.outcomes.end())
-    return result.accepted_size == 0 ? division().accepted(writing_.size())
-                                     : division().accepted_in_pieces(result.accepted_size);
-  if (!result.refusal || !result.rejections.empty()) return;
-  const bool is_overload = std::ranges::count(result.outcomes, rule::Outcome::overloaded) != 0;
-  const Entry& first = entries_[writing_[0]];
-  const bool fails_again = writing_.size() == 1 && (first.failure || first.attempts.deliveries != 0);
-  if (!division().refused(writing_.size(), is_overload) && !fails_again) return;
-  if (!is_overload) result.outcomes[0] = rule::Outcome::unanswered;
-  result.rejections.push_back(*result.refusal);
-}
-
 /// Returns whether single keys have held up the write.
 bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
   result.outcomes.resize(writing_.size(), rule::Outcome::retry);
-  divide(result);
+  planner_.divide(result, writing_, write_.of_retries);
   std::ranges::sort(result.rejections, {}, &rule::BatchResult::Rejection::index);
   auto why = result.rejections.begin();
   Blocked blocked;
   std::set<broker::OrderingKey> limited;
-  // Such a write ends early, which says nothing about its other records.
+  // A write that meets a blocked key ends early, which says nothing about its other records.
   const bool is_partial = !result.rejections.empty() && std::ranges::any_of(result.outcomes, may_block_key) &&
                           std::ranges::count(result.outcomes, rule::Outcome::written) != 0;
   for (std::size_t i = 0; i < writing_.size(); ++i) {
@@ -349,7 +224,8 @@ bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
     }
   }
   if (write_.of_retries) take_retries();
-  if (!blocked.empty() && !write_.of_retries && evidence_.success < write_.began && backoff_ == backoff_max)
+  if (!blocked.empty() && !write_.of_retries && evidence_.success < write_.began &&
+      planner_.has_longest_backoff())
     block_untried(blocked);
   if (!blocked.empty()) park(blocked, now);
   pause(result.pause, limited, now);
@@ -359,7 +235,9 @@ bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
 void LaneTriage::settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResult::Rejection why,
                             Blocked& blocked, TimePoint now) {
   if (outcome != rule::Outcome::retry) entry.record = evidence_.with_fallbacks(entry.record);
-  const FailureFacts facts = facts_of(entry, outcome, now);
+  // A failing probe must not park the key of an overdue record again.
+  const Entry& first = planner_.is_probing() ? first_suspect_for(entry, entries_) : entry;
+  const FailureFacts facts = assessor_.facts_of(entry, *first.record, outcome, write_, now);
   const Remedy remedy = remedy_for(outcome, facts);
   if (remedy == Remedy::repeat) return;
   if (remedy == Remedy::drop) {
@@ -367,7 +245,7 @@ void LaneTriage::settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResu
     return settled_.dropped.push_back(std::exchange(entry, {}).record);
   }
   const broker::OrderingKey key = rule::order_of(*entry.record);
-  const bool blocks_key = step_ != Step::probe || &first_suspect_for(entry, entries_) == &entry;
+  const bool blocks_key = &first == &entry;
   if (remedy == Remedy::park) {
     if (!blocked.emplace(key, why.error).second || !blocks_key) return;
     std::optional<TimePoint>& since = blocking_.note(*entry.record, why).failing_since;
@@ -386,39 +264,8 @@ void LaneTriage::settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResu
   set_aside(entry, std::move(entry.failure->why));
 }
 
-FailureFacts LaneTriage::facts_of(const Entry& entry, rule::Outcome outcome, TimePoint now) const {
-  const mqtt::Message& record = *entry.record;
-  FailureFacts facts = record.qos() == mqtt::QoS::at_most_once ? fact::qos0 : 0;
-  // Most records of a failed batch have this outcome, for which nothing else matters.
-  if (outcome == rule::Outcome::retry) return facts;
-  const auto add = [&facts](FailureFacts one, bool is_true) { facts |= is_true ? one : 0; };
-  const BlockingRecords::Blocker* blocker = blocking_.find(record);
-  const Duration give_up_after = evidence_.options.give_up_after.value_or(evidence_.default_give_up_after);
-  add(fact::has_fallback, has_fallbacks(record));
-  add(fact::orphan, evidence_.is_orphan(record));
-  add(fact::skipped, blocker != nullptr && blocker->skipped);
-  add(fact::no_room, lacks_room(record));
-  add(fact::first_failure, !entry.failure);
-  add(fact::known_fault, entry.skippable || (entry.failure && evidence_.has_known_fault(record)));
-  add(fact::past_reject_after, is_past_reject_after(entry, outcome, now));
-  // A failing probe must not park the key of an overdue record again.
-  const Entry& first = step_ == Step::probe ? first_suspect_for(entry, entries_) : entry;
-  add(fact::past_give_up_after, blocking_.has_failed_for(*first.record, give_up_after, now));
-  if (!entry.failure || !entry.failure->others_succeed_since) return facts;
-  add(fact::others_succeed, write_.healthy_before || write_.success_before >= entry.failure->last);
-  add(fact::past_patience, now >= *entry.failure->others_succeed_since + patience_with(entry));
-  return facts;
-}
-
-bool LaneTriage::is_past_reject_after(const Entry& entry, rule::Outcome outcome, TimePoint now) const {
-  const Duration limit = evidence_.options.reject_after;
-  if (outcome != rule::Outcome::rejected)
-    return entry.failure && now >= entry.failure->since + std::max(limit, patience);
-  return limit == Duration(0) || (evidence_.rejecting_since && now >= *evidence_.rejecting_since + limit);
-}
-
-/// Several writes in a row have achieved nothing, so the same actions would fail for other keys too. This
-/// gets past them quickly.
+/// Several writes in a row have achieved nothing, so the same actions would fail for other keys too.
+/// Parking those keys without an attempt gets past them quickly.
 void LaneTriage::block_untried(Blocked& blocked) const {
   std::map<std::uint64_t, const std::string*> actions;
   std::unordered_set<broker::OrderingKey> seen;
@@ -493,11 +340,6 @@ void LaneTriage::set_aside(Entry& entry, rule::BatchResult::Rejection why) {
       {std::exchange(entry, {}).record, std::move(why.error), std::move(why.record)});
 }
 
-void LaneTriage::back_off(TimePoint& until, TimePoint now) {
-  backoff_ = std::clamp(backoff_ * 2, backoff_min, backoff_max);
-  until = now + backoff_;
-}
-
 void LaneTriage::plan_retries(bool has_parked, TimePoint now) {
   const auto is_untried = [this](std::size_t index) {
     return entries_[index].record && !entries_[index].failure;
@@ -509,10 +351,9 @@ void LaneTriage::plan_retries(bool has_parked, TimePoint now) {
   return_retries();
 }
 
-/// Chooses the next step from what the write has left.
-void LaneTriage::plan(bool has_parked, TimePoint now) {
-  std::size_t left = 0;
-  bool refused = false;
+/// Tells the planner what an ordinary write has left.
+void LaneTriage::plan(bool has_parked, bool was_detached, TimePoint now) {
+  WritePlanner::Summary summary{.has_parked = has_parked, .was_detached = was_detached};
   for (const std::size_t index : writing_) {
     Failure* const failure = entries_[index].failure.get();
     const bool has_failed = failure != nullptr && failure->last > write_.began;
@@ -521,36 +362,16 @@ void LaneTriage::plan(bool has_parked, TimePoint now) {
     if (!entries_[index].record ||
         (has_failed && failure->doomed && failure->first > evidence_.general_failure))
       continue;
-    ++left;
-    refused = refused || has_failed;
+    ++summary.left;
+    summary.refused = summary.refused || has_failed;
   }
-  settled_.retried += left;
-  const bool progress = has_parked ? evidence_.success > write_.began : left < writing_.size();
-  const bool is_front = step_ == Step::in_order || step_ == Step::retry;
-  interrupted_ = left != 0 && !refused && !has_parked;
-  if (is_front && progress) backoff_ = Duration(0);
-  if (interrupted_ || (has_parked && !progress)) {
-    back_off(resume_at_, now);
-  } else if (is_front && refused) {
-    back_off(retry_at_, now);
-  }
-  if (!is_front) {
-    step_ = progress ? Step::bypass : Step::retry;
-  } else if (left == 0) {
-    step_ = Step::in_order;
-  } else if (refused) {
-    const bool lacks_comparison = evidence_.success < std::exchange(last_retry_, evidence_.clock);
-    step_ = step_ == Step::retry && lacks_comparison ? Step::probe : Step::bypass;
-  }
+  settled_.retried += summary.left;
+  summary.progress = has_parked ? evidence_.success > write_.began : summary.left < writing_.size();
+  interrupted_ = summary.is_interrupted();
+  planner_.note(summary, now);
 }
 
 // ---------------------------------------------------------------- operators
-
-std::string_view LaneTriage::lack_of_room(std::optional<std::uint64_t> action) const {
-  if (evidence_.dead_letters_full) return "max_dead_letter_bytes is reached";
-  const auto refused = action ? refused_actions_.find(*action) : refused_actions_.begin();
-  return refused == refused_actions_.end() ? std::string_view() : to_string(refused->second);
-}
 
 void LaneTriage::handle(const BlockingRequest& asked, BlockingReply& reply) {
   const std::vector<BlockingRecords::Blocker*> selected = blocking_.select(asked);
@@ -569,7 +390,7 @@ void LaneTriage::handle(const BlockingRequest& asked, BlockingReply& reply) {
   recall(selected);
 }
 
-/// Ends the delay of those whose keys are parked.
+/// Ends the delay of each blocking record whose key is parked.
 void LaneTriage::recall(const std::vector<BlockingRecords::Blocker*>& blockers) {
   std::unordered_set<broker::OrderingKey> here;
   for (const Entry& entry : entries_) here.insert(rule::order_of(*entry.record));
@@ -589,7 +410,7 @@ void LaneTriage::set_aside_skipped() {
   take_retries();
   for (Entry& entry : entries_) {
     const BlockingRecords::Blocker* blocker = blocking_.find(*entry.record);
-    if (blocker == nullptr || !blocker->skipped || lacks_room(*entry.record)) continue;
+    if (blocker == nullptr || !blocker->skipped || assessor_.lacks_room(*entry.record)) continue;
     set_aside(entry, {0, blocker->shown.error, blocker->shown.description});
     interrupted_ = false;
   }

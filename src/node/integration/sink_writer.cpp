@@ -159,7 +159,7 @@ void SinkWriter::written(const std::string& lane, std::uint64_t serial, rule::Ba
     overload_pause_ = {};
   if (!result.error.empty() && std::ranges::count(result.outcomes, rule::Outcome::overloaded) != 0) {
     if (now.mono >= evidence_.paused_until)
-      overload_pause_ = std::clamp(2 * overload_pause_, LaneTriage::backoff_min, LaneTriage::backoff_max);
+      overload_pause_ = std::clamp(2 * overload_pause_, WritePlanner::backoff_min, WritePlanner::backoff_max);
     evidence_.paused_until = std::max(evidence_.paused_until, now.mono + overload_pause_);
   }
   state.triage.settle(serial, std::move(result), now.mono);

@@ -6,7 +6,7 @@
 
 #include "broker/lanes.hpp"
 #include "node/integration/dead_letter.hpp"
-#include "node/integration/lane_triage.hpp"
+#include "node/integration/write_planner.hpp"
 
 namespace meshmq::node {
 
@@ -74,7 +74,7 @@ void WorkerLanes::send_batch(const std::string& name, Lane& lane, Now now) {
     wake_at_ = std::min(wake_at_, lane.next_batch_at);
     return;
   }
-  const broker::PageSize size{plan->options.batch_size, LaneTriage::batch_bytes_max};
+  const broker::PageSize size{plan->options.batch_size, WritePlanner::batch_bytes_max};
   broker::LentRecords lent =
       lane.lent == 0 ? lanes.take(name, size, lane.wants_retries, now, transfers_.records_of(name))
                      : lanes.take_more(name, size, lane.wants_retries, now);
