@@ -310,6 +310,11 @@ void Client::finish_batch(rule::BatchResult result, Now now) {
   if (std::exchange(sending_records_, false)) {
     events_.written = std::move(result);
     retained_at_ = now.mono + backlog_pause;
+    if (sender_.was_stopped_by_quota() && !std::exchange(warned_of_quota_, true))
+      log_.warning(
+          "bridge {}: all messages wait for one that exceeds a remote quota; if that quota concerns single "
+          "topics, set park_over_quota = true",
+          name_);
   } else if (!result.rejections.empty() || (connected() && !result.error.empty())) {
     log_.warning("bridge {}: a retained message or notification was not sent: {}", name_,
                  result.rejections.empty() ? result.error : result.rejections.front().error);
@@ -347,7 +352,7 @@ std::optional<TimePoint> Client::ping_deadline() const {
   return ping_sent_.value_or(std::min(last_sent_, last_received_)) + keepalive_;
 }
 
-/// It grows with each timeout, so that a large message gets through a slow link in the end.
+/// The limit grows with each timeout, so that a large message gets through a slow link in the end.
 std::optional<TimePoint> Client::ack_deadline() const {
   if (!connected() || !sender_.busy()) return std::nullopt;
   return last_progress_ + settings_.ack_timeout * (1 << std::min(ack_timeouts_, ack_timeout_doublings_max));

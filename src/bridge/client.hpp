@@ -107,6 +107,7 @@ class Client {
   unsigned ack_timeouts_ = 0;  ///< in a row
   bool warned_of_topic_ = false;
   bool warned_of_retain_ = false;
+  bool warned_of_quota_ = false;
   std::map<std::size_t, std::string> refused_;  ///< why, by the index of the subscription
   std::optional<TimePoint> resubscribe_at_;
 

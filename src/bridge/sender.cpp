@@ -186,7 +186,7 @@ void Sender::send(std::size_t index, std::string& out, WallMillis now) {
   mqtt::encode_packet(publish, version_, out);
 }
 
-/// False: the peer has the message already, and only its PUBREL is repeated.
+/// Returns false if the peer has the message already, and only its PUBREL is repeated.
 bool Sender::assign_packet_id(std::size_t index, mqtt::Publish& publish, std::string& out) {
   Awaits awaits = publish.qos == QoS::at_least_once ? Awaits::puback : Awaits::pubrec;
   if (const auto resumed = interrupted_.extract(batch_[index].id)) {
@@ -267,6 +267,8 @@ void Sender::refused(std::size_t index, const mqtt::Ack& ack) {
   } else if (const auto key = batch_[index].key) {
     if (!waits_for_quota(index)) over_quota_[*key] = {index, std::move(error)};
     return;
+  } else if (batch_[index].id == last_deferred_id_) {
+    was_stopped_by_quota_ = true;
   }
   deferred_ = std::min(index, deferred_.value_or(index));
   next_ = batch_.size();

@@ -18,9 +18,9 @@
 namespace meshmq::bridge {
 
 struct Outgoing {
-  std::uint64_t id = 0;                        ///< the same in every attempt
-  WallMillis created_at = 0;                   ///< 0: the bridge's own notification
-  std::optional<rule::BridgeRecord> record{};  ///< nothing: the queue held something else
+  std::uint64_t id = 0;                        ///< stays the same in every attempt
+  WallMillis created_at = 0;                   ///< 0 for the bridge's own notification
+  std::optional<rule::BridgeRecord> record{};  ///< empty if the queue held something else
   /// If set, an exceeded quota holds up only the messages with this key, instead of all later ones.
   std::optional<std::uint64_t> key{};
   bool was_refused = false;  ///< nothing is sent behind it until it is answered
@@ -61,6 +61,8 @@ class Sender {
   void ping_answered();
   /// An MQTT 3 broker cannot announce that it lacks QoS 2, so that is concluded from its behavior.
   bool lacks_qos2() const { return !has_qos2_ && qos2_failures_ >= qos2_failures_max; }
+  /// Whether a message has ever exceeded a quota twice in a row, and held up all later ones.
+  bool was_stopped_by_quota() const { return was_stopped_by_quota_; }
 
  private:
   static constexpr unsigned qos2_failures_max = 2;
@@ -104,6 +106,7 @@ class Sender {
   /// The first message that the peer has no room for at present.
   std::optional<std::size_t> deferred_;
   std::optional<std::uint64_t> last_deferred_id_;
+  bool was_stopped_by_quota_ = false;
   /// By Outgoing::key, the first message of the batch that has exceeded a quota.
   std::unordered_map<std::uint64_t, rule::BatchResult::Rejection> over_quota_;
 
