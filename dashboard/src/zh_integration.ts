@@ -46,6 +46,10 @@ export const zhIntegration: Record<string, string> = {
   "If true, no rule sees the message.": "开启后，该消息不再触发任何规则。",
   "host:port of the remote broker; several are separated by commas.":
     "远程服务器的 主机:端口，多个用逗号分隔。",
+  "How often a failed batch is retried unchanged before it is divided.":
+    "失败的批次在被拆分之前，以相同的记录原样重试的次数。",
+  "Whether Retry-After pauses the whole sink or only the refused key.":
+    "Retry-After 是暂停整个资源，还是仅暂停被拒绝的键。",
   "Let other clients pass a message that exceeds a remote quota.":
     "消息超出远端配额时，继续发送其他客户端的消息。",
   "Stay with a later address instead of returning to the first.": "继续使用后面的地址，不切回第一个。",

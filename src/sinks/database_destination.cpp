@@ -7,7 +7,6 @@
 #include <boost/asio/post.hpp>
 #include <deque>
 #include <map>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -22,6 +21,7 @@
 #include "sinks/narrowing.hpp"
 #include "sinks/rejection.hpp"
 #include "sinks/server_trials.hpp"
+#include "sinks/stall_time.hpp"
 #include "sinks/write_by_key.hpp"
 #include "sinks/write_size.hpp"
 #include "tls/context.hpp"
@@ -65,7 +65,7 @@ class BatchWriter {
     }
   }
 
-  /// Before run(). The keys are taken in a circle that begins at `first_key`.
+  /// Makes run() wait for locks. The keys are taken in a circle that begins at `first_key`.
   void wait_for_locks(std::uint64_t first_key) {
     if (rows_.empty()) return;
     std::stable_sort(rows_.begin(), rows_.end(), [&](const db::Write& a, const db::Write& b) {
@@ -76,6 +76,7 @@ class BatchWriter {
         std::ranges::count_if(rows_, [this](const db::Write& row) { return order_of(row) == waits_for; })));
   }
 
+  bool has_met_locks() const { return has_met_locks_; }
   bool is_still_locked() const { return batch_->was_parked && has_met_locks_; }
   const BatchPtr& batch() const { return batch_; }
   bool has_written() const {
@@ -110,19 +111,22 @@ class BatchWriter {
     return {};
   }
 
-  /// After the last run, which has ended with `error`.
+  /// Completes the result after the last run has ended with `error`.
   void note_error(const Error& error) {
     result.error = error.message;
     if (error.code == Errc::refused && refused_alone_ == first_)
       report(rows_[first_], error.message, rule::Outcome::failed);
     if (was_refused_ && error.code != Errc::timed_out && first_ < rows_.size())
       result.refusal = {rows_[first_].index, error.message, describe(rows_[first_]).text()};
+    if (!timed_out_together_ || batch_->was_parked) return;
+    // The lane offers these rows again, and they are then written key by key.
+    result.kept_together.resize(result.outcomes.size());
+    for (const db::Write& row : std::span(rows_).subspan(first_)) result.kept_together[row.index] = true;
   }
 
   rule::BatchResult result;
   bool serialized = false;
   bool deadlocked = false;
-  bool timed_out_together = false;  ///< any of several rows may be the cause
   std::string warning;
   std::optional<std::uint64_t> waits_for;  ///< the first key of a retry that waits for locks
 
@@ -141,7 +145,7 @@ class BatchWriter {
     const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
     if (done) size_.written(static_cast<std::size_t>(std::ranges::count_if(rows, is_settled)), time);
     if (!done && done.error().code == Errc::timed_out) size_.timed_out(rows.size());
-    timed_out_together = !done && done.error().code == Errc::timed_out && rows.size() > 1;
+    timed_out_together_ = !done && done.error().code == Errc::timed_out && rows.size() > 1;
     if (const auto* source = dynamic_cast<const db::WarningSource*>(&connection)) warning = source->warning();
     return done;
   }
@@ -156,7 +160,8 @@ class BatchWriter {
     if (std::ranges::any_of(rows,
                             [](const db::Write& row) { return row.state > db::Write::State::rejected; }))
       return false;
-    if (error.code == Errc::timed_out && rows.size() == 1 && !is_settled(rows[0]))
+    if (error.code == Errc::timed_out && (rows.size() == 1 || batch_->is_part) &&
+        std::ranges::none_of(rows, is_settled))
       report(rows_[first_++], quoted_error(error.message), rule::Outcome::unanswered);
     if (error.code != Errc::invalid_argument && error.code != Errc::refused && !may_pass) return false;
     if (!narrowing_.refused(rows.size())) return true;
@@ -175,7 +180,7 @@ class BatchWriter {
     return true;
   }
 
-  /// They stay pending for the second run, whose connection may lead to a new primary.
+  /// Overloaded rows stay pending for the second run, whose connection may lead to a new primary.
   void keep_overloaded(std::span<db::Write> rows) {
     for (db::Write& row : rows) {
       if (row.state != db::Write::State::overloaded) continue;
@@ -249,6 +254,7 @@ class BatchWriter {
   std::optional<std::size_t> refused_alone_;
   std::optional<std::size_t> repeated_;  ///< the skippable row that has had its second attempt
   bool was_refused_ = false;
+  bool timed_out_together_ = false;               ///< any of several rows may have caused the timeout
   std::map<std::uint64_t, std::size_t> blocked_;  ///< by key, the record that its later ones must not pass
   bool has_met_locks_ = false;
   bool overloaded_ = false;
@@ -280,15 +286,24 @@ class DatabaseDestination final : public Destination {
 
   void write(BatchPtr batch, Written done) override {
     if (observer_) observer_(*batch);
-    if (batch->was_parked || !batch->may_detach || timed_out_lanes_.erase(batch->lane) == 0)
-      return enqueue(std::move(batch), std::move(done));
-    write_by_key(host_->io(),
-                 {std::bind_front(&DatabaseDestination::enqueue, this),
-                  [this] { return writing_ < pool_->options().pool && !is_serialized(); }},
-                 std::move(batch), std::move(done));
+    // A parked key that still hangs would make the retries of the others time out, and repeat their rows.
+    const bool may_hang = batch->was_parked && std::chrono::steady_clock::now() < separates_retries_until_;
+    if (!batch->is_repetition && !may_hang) return enqueue(std::move(batch), std::move(done));
+    write_by_key(
+        host_->io(),
+        {std::bind_front(&DatabaseDestination::enqueue, this), [this] { return has_free_connection(); }},
+        std::move(batch), std::move(done));
   }
 
  private:
+  /// A running write that its lane is waiting for, and that may be detached.
+  struct AwaitedWrite {
+    std::chrono::steady_clock::time_point began{};
+    Written done{};
+  };
+
+  bool has_free_connection() const { return writing_ < pool_->options().pool && !is_serialized(); }
+
   void enqueue(BatchPtr batch, Written done) {
     queued_.emplace_back(std::move(batch), std::move(done));
     start_writes();
@@ -310,13 +325,19 @@ class DatabaseDestination final : public Destination {
     writer->serialized = is_serialized();
     if (waits) writer->wait_for_locks(turn.first_key);
     ++writing_;
-    const auto timer = detach_if_slow(*writer->batch(), done);
+    const auto began = std::chrono::steady_clock::now();
+    if (writer->batch()->may_detach) awaited_[writer->batch()] = {began, done};
+    watch_writes();
     submit([writer](db::Connection& connection) { return writer->run(connection); },
-           [this, writer, &turn, timer, written = std::move(done)](const Result<void>& result) {
+           [this, writer, &turn, began, written = std::move(done)](const Result<void>& result) {
              const auto now = std::chrono::steady_clock::now();
+             awaited_.erase(writer->batch());
+             if (result && !writer->has_met_locks()) stall_time_.note_success(now - began);
              note(result);
              if (writer->is_still_locked()) turn.note_failure(writer->waits_for, now);
              if (writer->deadlocked) serialized_until_ = now + std::chrono::minutes(10);
+             if (!result && result.error().code == Errc::timed_out)
+               separates_retries_until_ = now + std::chrono::minutes(1);
              if (!result) writer->note_error(result.error());
              const bool tries_others = pool_->options().tries_other_servers && writer->was_refused() &&
                                        !writer->has_written() && trials_.refused(now);
@@ -324,7 +345,7 @@ class DatabaseDestination final : public Destination {
            });
   }
 
-  /// Goes down the list. The sink moves to a server only if that accepts some of the records.
+  /// Tries the next server. The sink moves to a server only if that accepts some of the records.
   void try_other_server(const std::shared_ptr<BatchWriter>& refused, std::size_t skipped,
                         const Written& done) {
     if (skipped >= pool_->options().servers.size() || refused->batch()->draining)
@@ -350,25 +371,40 @@ class DatabaseDestination final : public Destination {
   void end_write(BatchWriter& writer, const Written& done) {
     --writing_;
     if (writer.has_written()) trials_.accepted();
-    if (writer.timed_out_together && !writer.batch()->was_parked && kind_.has_statements &&
-        pool_->options().pool > 1)
-      timed_out_lanes_.insert(writer.batch()->lane);
     if (!writer.warning.empty() && !std::exchange(has_warned_, true))
       host_->log().warning("sink '{}': {}", name_, writer.warning);
     done(std::move(writer.result));
     start_writes();
   }
 
-  /// Lets the lane write other keys while a retry hangs, unless the returned timer is destroyed first.
-  std::shared_ptr<boost::asio::steady_timer> detach_if_slow(const Batch& batch, const Written& done) {
-    if (!batch.was_parked || !batch.may_detach) return nullptr;
-    auto timer = std::make_shared<boost::asio::steady_timer>(host_->io(), Batch::detach_after);
-    timer->async_wait(
-        [this, alive = std::weak_ptr(timer), done, size = batch.records.size()](boost::system::error_code) {
-          if (alive.expired() || writing_ >= pool_->options().pool) return;
-          done({.outcomes = std::vector(size, rule::Outcome::retry), .running = std::vector(size, true)});
-        });
-    return timer;
+  void watch_writes() {
+    if (awaited_.empty() || std::exchange(watches_writes_, true)) return;
+    detach_timer_.expires_after(Batch::detach_after / 4);
+    detach_timer_.async_wait([this, alive = std::weak_ptr(alive_)](boost::system::error_code error) {
+      if (error || alive.expired()) return;
+      watches_writes_ = false;
+      if (has_free_connection()) detach_stalled_write();
+      watch_writes();
+    });
+  }
+
+  /// Lets a lane write other keys while its write hangs.
+  void detach_stalled_write() {
+    const auto stalled = std::ranges::find_if(awaited_, [this](const auto& one) {
+      return std::chrono::steady_clock::now() >= one.second.began + stall_limit(*one.first);
+    });
+    if (stalled == awaited_.end()) return;
+    const std::size_t size = stalled->first->records.size();
+    stalled->second.done(
+        {.outcomes = std::vector(size, rule::Outcome::retry), .running = std::vector(size, true)});
+    awaited_.erase(stalled);
+  }
+
+  Duration stall_limit(const Batch& batch) const {
+    if (batch.was_parked) return Batch::detach_after;
+    std::size_t bytes = 0;
+    for (const mqtt::MessagePtr& message : batch.messages) bytes += message->payload().size();
+    return stall_time_.limit(bytes);
   }
 
   /// The callback stays on this thread, where its captures belong.
@@ -417,16 +453,20 @@ class DatabaseDestination final : public Destination {
   ServerTrials trials_;
   std::map<std::uint16_t, LockTurn> lock_turns_;  ///< by lane
   std::deque<std::pair<BatchPtr, Written>> queued_;
-  std::set<std::uint16_t> timed_out_lanes_;  ///< their next batch is written key by key
+  std::map<BatchPtr, AwaitedWrite> awaited_;
+  StallTime stall_time_;
+  boost::asio::steady_timer detach_timer_{host_->io()};
+  bool watches_writes_ = false;
   bool has_warned_ = false;
   std::size_t writing_ = 0;
   std::chrono::steady_clock::time_point serialized_until_{};
+  std::chrono::steady_clock::time_point separates_retries_until_{};
   std::uint64_t last_job_ = 0;
   std::map<std::uint64_t, Tested> waiting_;
   const std::unique_ptr<db::Pool> pool_;  ///< last, so that its threads end first
 };
 
-/// Also for drivers that read the files by themselves, whose errors would say less.
+/// Loads the TLS files even for drivers that read them by themselves, whose errors would say less.
 Result<std::shared_ptr<const tls::Context>> load_tls(const json::Value& config, PemFiles& files,
                                                      db::TlsOptions& out) {
   if (!config["ssl"].boolean()) return nullptr;

@@ -48,7 +48,7 @@ class Host {
 
 /// The next records of one lane, oldest first.
 struct Batch {
-  /// A write that stands still for this long sends an interim result, so that its lane can continue.
+  /// A write that stands still for this long may send an interim result, so that its lane can continue.
   static constexpr std::chrono::milliseconds detach_after{500};
 
   std::uint16_t lane = 0;
@@ -57,13 +57,16 @@ struct Batch {
   std::vector<bool> skippable{};        ///< see node::SinkWrite
   bool was_parked = false;
   bool may_detach = false;
-  std::atomic<bool> draining = false;  ///< no further request should begin for it
+  bool is_repetition = false;
+  std::uint32_t batch_failures = 0;
+  bool is_part = false;                ///< the batch holds one of several keys that have timed out together
+  std::atomic<bool> draining = false;  ///< no further request should begin for the batch
 
   bool may_skip(std::size_t index) const { return index < skippable.size() && skippable[index]; }
 };
 using BatchPtr = std::shared_ptr<const Batch>;
 
-/// Its constructor opens no connection. It may be destroyed at any time outside its own calls, and must then
+/// A destination's constructor opens no connection. The object may be destroyed at any time outside its own calls, and must then
 /// cancel its work; the batches it has not answered are retried. When the node stops, the loop runs a moment
 /// longer for the last writes to sockets.
 class Destination {

@@ -12,16 +12,16 @@
 #include <utility>
 #include <vector>
 
-#include "base/hash.hpp"
 #include "http/client.hpp"
 #include "json/value.hpp"
 #include "net/io/clock.hpp"
 #include "sinks/client_tls.hpp"
 #include "sinks/health_check.hpp"
+#include "sinks/http_job.hpp"
 #include "sinks/http_pacing.hpp"
-#include "sinks/narrowing.hpp"
 #include "sinks/rejection.hpp"
 #include "sinks/request_pace.hpp"
+#include "sinks/stall_time.hpp"
 #include "sinks/suspect_keys.hpp"
 #include "sinks/unanswered_records.hpp"
 
@@ -31,82 +31,12 @@ namespace {
 
 /// No request of a batch begins after this time, so that a slow server's progress is committed.
 constexpr std::chrono::seconds batch_time_max{20};
-/// Of the target and the headers. libcurl cannot build a larger request.
+/// The size limit of the target and the headers. libcurl cannot build a larger request.
 constexpr std::size_t request_head_bytes_max = 1'000'000;
-/// A request with several records is first repeated unchanged, with the same Idempotency-Key.
-constexpr unsigned repeats_before_narrowing = 3;
+/// The value of batch_retries for a type of resource that lacks the setting.
+constexpr std::int64_t default_batch_retries = 3;
 /// A key that meets a rate limit more often in one batch is parked, because the limit may be its own.
 constexpr unsigned paced_requests_max = 3;
-
-struct HttpJob {
-  BatchPtr batch{};
-  Destination::Written done{};
-  std::chrono::steady_clock::time_point deadline{};
-  rule::BatchResult result{};
-  std::size_t open_sequences = 1;
-  std::size_t failures = 0;
-  bool abandoned = false;
-  bool has_met_outage = false;
-  bool narrows = false;  ///< a request that fails is divided, to find the record that is the cause
-  bool repeats = false;  ///< one has failed undivided
-  bool may_detach = false;
-  bool separates_keys = false;  ///< it follows a timeout, which one of its keys may have caused
-  std::chrono::steady_clock::time_point active_at{};  ///< when it was made, or last began a request
-  std::vector<bool> running{};                        ///< by record: its sequence is open
-  std::size_t reported_sequences = 0;  ///< `open_sequences` at the last interim result; 0 before the first
-};
-
-/// Records of a batch that must be sent one after the other: those of one key, or of one group.
-struct HttpSequence {
-  std::shared_ptr<HttpJob> job{};
-  bool shares_requests = false;
-  std::vector<const rule::Record*> records{};
-  std::size_t first = 0;  ///< the records before it are settled
-  Narrowing narrowing{};
-  unsigned paced_requests = 0;
-  unsigned paced_repeats = 0;              ///< of the current request
-  std::size_t named = 0;                   ///< so many of the next records were named by an error
-  const rule::Record* repeated = nullptr;  ///< the skippable record that has had its second attempt
-
-  std::size_t index_of(const rule::Record* record) const {
-    return static_cast<std::size_t>(record - job->batch->records.data());
-  }
-  std::size_t bytes_of(HttpProtocol::Records some) const {
-    std::size_t bytes = 0;
-    for (const rule::Record* record : some) bytes += job->batch->messages[index_of(record)]->payload().size();
-    return bytes;
-  }
-
-  /// Moves these records of the last request to the front. Returns whether there are any.
-  bool single_out(const std::vector<std::size_t>& positions) {
-    const auto at = [this](std::size_t position) {
-      return records.begin() + static_cast<std::ptrdiff_t>(first + position);
-    };
-    for (const std::size_t position : positions) std::rotate(at(named++), at(position), at(position + 1));
-    return named != 0;
-  }
-  void pass(std::size_t count) {
-    first += count;
-    named -= std::min(named, count);
-  }
-
-  /// Suspects come last, and share requests only with each other.
-  HttpProtocol::Records next(std::size_t request_bytes_max, const SuspectKeys& suspects) {
-    const auto rest = std::span(records).subspan(first);
-    if (!shares_requests || named != 0) return rest.first(1);
-    const auto is_healthy = [&](const auto* record) { return !suspects.contains(*record); };
-    const auto healthy =
-        static_cast<std::size_t>(std::stable_partition(rest.begin(), rest.end(), is_healthy) - rest.begin());
-    const std::size_t limit = narrowing.next(healthy == 0 ? rest.size() : healthy);
-    std::size_t count = 0;
-    for (std::size_t bytes = 0; count < limit; ++count) {
-      bytes += job->batch->messages[index_of(records[first + count])]->payload().size();
-      if (count > 0 && bytes > request_bytes_max) break;
-    }
-    return std::span(records).subspan(first, count);
-  }
-};
-using HttpSequencePtr = std::shared_ptr<HttpSequence>;
 
 std::string status_error(const http::Response& response) {
   return fmt::format("HTTP {}{}{}", response.status, response.body.empty() ? "" : ": ",
@@ -124,7 +54,7 @@ Duration pause_asked_by(const http::Response& response) {
   return header == response.headers.end() ? Duration(0) : retry_after(header->second, net::read_clock().wall);
 }
 
-/// For an error that does not blame a record. A 503 may be overload or an outage; either is retried.
+/// Classifies an error that does not blame a record. A 503 may be overload or an outage; either is retried.
 rule::Outcome outcome_of_failure(const Result<http::Response>& response, const HttpProtocol& protocol) {
   using enum rule::Outcome;
   if (!response) return response.error().code == Errc::io ? unanswered : retry;
@@ -134,17 +64,26 @@ rule::Outcome outcome_of_failure(const Result<http::Response>& response, const H
   return response->status == 408 || response->status >= 502 ? unavailable : failed;
 }
 
+/// Whether the server may have processed the request. With 502 and 504, a proxy has had no response.
+bool has_unknown_outcome(const Result<http::Response>& response) {
+  return response ? response->status == 502 || response->status == 504 : response.error().code == Errc::io;
+}
+
 class HttpDestination final : public Destination {
  public:
   HttpDestination(const Setup& setup, std::unique_ptr<const HttpProtocol> protocol, http::Url url,
                   std::unique_ptr<PemFiles> files, std::unique_ptr<http::Client> client)
       : host_(setup.host),
+        name_(setup.resource.id),
         protocol_(std::move(protocol)),
         url_(std::move(url)),
         files_(std::move(files)),
         client_(std::move(client)),
         pool_size_(static_cast<std::size_t>(setup.config["pool_size"].integer())),
         timeout_(setup.config["request_timeout"].integer()),
+        batch_retries_(
+            static_cast<std::uint32_t>(setup.config["batch_retries"].integer(default_batch_retries))),
+        pauses_keys_(setup.config["retry_after_scope"].text() == "key"),
         request_size_(timeout_),
         health_(*host_, Duration(setup.config["health_check_interval"].integer()),
                 [this](Tested done) { test(std::move(done)); }),
@@ -175,10 +114,30 @@ class HttpDestination final : public Destination {
     job->result.outcomes.assign(job->batch->records.size(), rule::Outcome::retry);
     job->running.assign(job->batch->records.size(), false);
     job->active_at = job->deadline - batch_time_max;
-    job->narrows = repeats_[job->batch->lane] >= repeats_before_narrowing || !job->batch->skippable.empty() ||
-                   job->batch->was_parked;
-    job->separates_keys =
-        job->batch->may_detach && !job->batch->was_parked && timed_out_lanes_.erase(job->batch->lane) != 0;
+    const Batch& work = *job->batch;
+    job->narrows = work.batch_failures >= batch_retries_ || !work.skippable.empty() || work.was_parked;
+    job->separates_keys = work.batch_failures > batch_retries_;
+    job->result.batch_failures = work.batch_failures;
+    job->result.pauses_keys = pauses_keys_;
+    add_sequences(job);
+    release(*job);
+    send_waiting();
+    if (work.may_detach) watch_jobs();
+  }
+
+  void drain() override {
+    for (const auto& job : jobs_) job->abandoned = job->abandoned || job->batch->draining;
+    // Abandoned sequences need no connection to end.
+    for (auto* line : {&waiting_, &waiting_retries_}) {
+      for (const HttpSequencePtr& one : std::exchange(*line, {}))
+        one->job->abandoned ? end_sequence(*one) : line->push_back(one);
+    }
+    send_waiting();
+  }
+
+ private:
+  void add_sequences(const std::shared_ptr<HttpJob>& job) {
+    const std::set<std::uint64_t> lone_keys = unanswered_keys(*job->batch);
     std::unordered_map<std::string, HttpSequencePtr> sequences;
     std::string name;
     for (std::size_t i = 0; i < job->batch->records.size(); ++i) {
@@ -188,45 +147,46 @@ class HttpDestination final : public Destination {
         continue;
       }
       name.clear();
-      protocol_->append_group(name, record);
+      if (lone_keys.empty() || !lone_keys.contains(ordering_key_of(record)))
+        protocol_->append_group(name, record);
       const bool shares = !name.empty();
       if (!shares || job->separates_keys)
-        name.append(1, '\0').append(std::to_string(record.order.value_or(hash_bytes(record.key))));
+        name.append(1, '\0').append(std::to_string(ordering_key_of(record)));
       HttpSequencePtr& sequence = sequences[name];
       if (!sequence) {
         sequence = line_of(*job).emplace_back(std::make_shared<HttpSequence>(HttpSequence{job, shares}));
+        sequence->is_repetition = shares && job->batch->is_repetition && job->may_keep_together();
         ++job->open_sequences;
       }
       sequence->records.push_back(&record);
       job->running[i] = true;
     }
-    // If all keys share each request, further requests would only compete with it for a slow link.
-    job->may_detach =
-        job->batch->may_detach && (job->batch->was_parked || job->separates_keys || sequences.size() != 1 ||
-                                   !sequences.begin()->second->shares_requests);
-    release(*job);
-    send_waiting();
-    if (job->may_detach) watch_jobs();
-  }
-
-  void drain() override {
-    for (const auto& job : jobs_) job->abandoned = job->abandoned || job->batch->draining;
-    // They need no connection to end.
-    for (auto* line : {&waiting_, &waiting_retries_}) {
-      for (const HttpSequencePtr& one : std::exchange(*line, {}))
-        one->job->abandoned ? end_sequence(*one) : line->push_back(one);
+    for (const auto& [group, sequence] : sequences) {
+      if (sequence->is_repetition) sequence->keep_together(sequence->records, true);
     }
-    send_waiting();
+    job->has_one_request =
+        job->may_keep_together() && sequences.size() == 1 && sequences.begin()->second->shares_requests;
   }
 
- private:
+  /// The parked keys with a record that has had no response. That record was sent alone, and keeps its
+  /// Idempotency-Key only if it is sent alone again.
+  std::set<std::uint64_t> unanswered_keys(const Batch& batch) const {
+    std::set<std::uint64_t> keys;
+    if (!batch.was_parked || protocol_->may_regroup()) return keys;
+    for (const rule::Record& record : batch.records) {
+      if (unanswered_.contains(record.id, std::chrono::steady_clock::now()))
+        keys.insert(ordering_key_of(record));
+    }
+    return keys;
+  }
+
   bool is_retried(const http::Response& response) const {
     const unsigned status = response.status;
     return status == 408 || status == 429 || status >= 500 || retry_statuses_.contains(status) ||
            protocol_->blames_settings(response);
   }
 
-  /// Without a request it only connects.
+  /// Sends the request, or only connects if there is none.
   void send(std::optional<http::Request> request, http::Answered answered) {
     const std::uint64_t id = ++last_request_;
     auto finish = [this, id, then = std::move(answered)](const Result<http::Response>& response) {
@@ -283,12 +243,15 @@ class HttpDestination final : public Destination {
 
   /// A lane gains from an interim result only if a connection is free.
   void report_if_slow(HttpJob& job) {
-    const bool detaches = job.may_detach && waiting_.empty() && running_ < concurrency_ &&
-                          std::chrono::steady_clock::now() >= job.active_at + Batch::detach_after;
+    const bool detaches = job.batch->may_detach && waiting_.empty() && running_ < concurrency_ &&
+                          std::chrono::steady_clock::now() >= job.active_at + job.detach_after;
     if (job.reported_sequences == 0 ? !detaches : job.reported_sequences == job.open_sequences) return;
     job.reported_sequences = job.open_sequences;
     rule::BatchResult interim = job.result;
     interim.running = job.running;
+    // The records of a kept batch must return to their lane together.
+    for (std::size_t i = 0; i < interim.kept_together.size(); ++i)
+      interim.running[i] = job.running[i] || interim.kept_together[i];
     interim.error.clear();
     job.result.pause = {};
     job.done(std::move(interim));
@@ -305,7 +268,7 @@ class HttpDestination final : public Destination {
 
   void send_next(const HttpSequencePtr& sequence) {
     // The timeout may also have come from a slow link, which the requests of separated keys share.
-    const HttpJob& job = *sequence->job;
+    HttpJob& job = *sequence->job;
     const std::size_t shares = job.separates_keys ? std::min(job.open_sequences, concurrency_) : 1;
     const auto records = sequence->next(request_size_.limit() / shares, suspects_);
     http::Request request = protocol_->request(records);
@@ -313,6 +276,7 @@ class HttpDestination final : public Destination {
       reject(sequence->job->result, sequence->index_of(records[0]),
              fmt::format("the path and headers exceed {} bytes", request_head_bytes_max),
              protocol_->describe(*records[0]));
+      sequence->end_repetition(records);
       sequence->pass(1);
       return proceed(sequence, true);
     }
@@ -320,31 +284,38 @@ class HttpDestination final : public Destination {
     if (sequence->job->batch->was_parked) ++running_retries_;
     const auto began = std::chrono::steady_clock::now();
     pace_.sent(began);
-    sequence->job->active_at = began;
-    send(std::move(request), [this, sequence, records, began](const Result<http::Response>& response) {
-      --running_;
-      if (sequence->job->batch->was_parked) --running_retries_;
-      note_health(*sequence->job, response, began);
-      note_if_unanswered(records, response);
-      if (sequence->shares_requests && (response || response.error().code == Errc::io))
-        note_duration(*sequence, records, began, response.has_value());
-      if (response && adjust_pace(*sequence, *response, began)) {
-        line_of(*sequence->job).push_front(sequence);
-      } else {
-        proceed(sequence, settle(*sequence, records, response));
-      }
-      send_waiting();
-    });
+    job.active_at = began;
+    if (job.has_one_request)
+      job.detach_after = stall_time_.limit(sequence->is_repetition ? 0 : request.body.size());
+    // The request's outcome is unknown if the destination is destroyed before the response.
+    sequence->keep_together(records, true);
+    send(std::move(request),
+         std::bind_front(&HttpDestination::handle_response, this, sequence, records, began));
   }
 
-  void note_duration(const HttpSequence& sequence, HttpProtocol::Records records, RequestPace::Time began,
+  void handle_response(const HttpSequencePtr& sequence, HttpProtocol::Records records,
+                       RequestPace::Time began, const Result<http::Response>& response) {
+    --running_;
+    if (sequence->job->batch->was_parked) --running_retries_;
+    sequence->keep_together(records, sequence->is_repetition);
+    note_health(*sequence->job, response, began);
+    note_if_unanswered(records, response);
+    if (sequence->shares_requests && (response || response.error().code == Errc::io))
+      note_duration(*sequence, records, began, response.has_value());
+    if (response && adjust_pace(*sequence, *response, began)) {
+      line_of(*sequence->job).push_front(sequence);
+    } else {
+      proceed(sequence, settle(*sequence, records, response));
+    }
+    send_waiting();
+  }
+
+  void note_duration(HttpSequence& sequence, HttpProtocol::Records records, RequestPace::Time began,
                      bool answered) {
     const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
     request_size_.note(sequence.bytes_of(records), time, answered);
-    const HttpJob& job = *sequence.job;
-    if (!answered && time > timeout_ / 2 && records.size() > 1 && pool_size_ > 1 && !job.separates_keys &&
-        !job.batch->was_parked)
-      timed_out_lanes_.insert(job.batch->lane);
+    if (answered) stall_time_.note_success(time);
+    sequence.has_timed_out = !answered && time > timeout_ / 2;
   }
 
   /// A request without a response means an outage only if no other has had one since it began.
@@ -387,12 +358,12 @@ class HttpDestination final : public Destination {
         : end_sequence(*sequence);
   }
 
-  /// As settle(), for an error that does not blame a record.
+  /// Settles an error that does not blame a record. Returns whether the sequence may continue.
   bool settle_failure(HttpSequence& sequence, HttpProtocol::Records records,
                       const Result<http::Response>& response) {
     HttpJob& job = *sequence.job;
     job.result.error = response ? status_error(*response) : response.error().message;
-    if (response) job.result.pause = std::max(job.result.pause, pause_asked_by(*response));
+    if (response) note_pause(sequence, pause_asked_by(*response));
     const rule::Outcome outcome = response && may_be_in_progress(records, *response)
                                       ? rule::Outcome::unavailable
                                       : outcome_of_failure(response, *protocol_);
@@ -405,11 +376,11 @@ class HttpDestination final : public Destination {
       abandon(job, outcome == rule::Outcome::overloaded);
       return false;
     }
+    sequence.end_repetition(records);
     if (!sequence.narrowing.refused(records.size())) {
       // Halving would cost a timeout for each step.
       if (job.separates_keys && !response) sequence.shares_requests = false;
-      if (job.narrows || !sequence.shares_requests) return true;
-      job.repeats = true;
+      if (!keep_for_repetition(sequence, records, response)) return true;
     } else {
       const bool may_fall_back = !records[0]->columns.empty() && outcome != rule::Outcome::overloaded;
       const bool skips =
@@ -426,11 +397,55 @@ class HttpDestination final : public Destination {
     return false;
   }
 
+  /// Returns whether a failed request of several records goes back to the lane instead of being halved now.
+  /// The lane offers the same records again, which gives the same Idempotency-Key. A timeout beyond
+  /// batch_retries goes back too, and the next attempt separates its keys.
+  bool keep_for_repetition(const HttpSequence& sequence, HttpProtocol::Records records,
+                           const Result<http::Response>& response) {
+    HttpJob& job = *sequence.job;
+    if (!job.may_keep_together()) return false;
+    const bool is_in_progress = response && may_be_in_progress(records, *response);
+    const bool is_unknown = is_in_progress || has_unknown_outcome(response);
+    std::uint32_t failures = job.batch->batch_failures;
+    if (job.narrows && !is_in_progress && !sequence.has_timed_out &&
+        (!is_unknown || failures >= batch_retries_))
+      return false;
+    if (sequence.has_timed_out && protocol_->may_regroup()) failures = batch_retries_;
+    job.result.batch_failures = std::max(job.result.batch_failures, failures + (is_in_progress ? 0 : 1));
+    sequence.keep_together(records, true);
+    report_blocking_records(sequence, records);
+    return true;
+  }
+
+  /// Names the first record of each key, so that an operator can see and skip it.
+  void report_blocking_records(const HttpSequence& sequence, HttpProtocol::Records records) const {
+    rule::BatchResult& result = sequence.job->result;
+    std::set<std::uint64_t> keys;
+    for (const rule::Record* record : records) {
+      if (keys.insert(ordering_key_of(*record)).second)
+        reject(result, sequence.index_of(record), result.error, protocol_->describe(*record),
+               rule::Outcome::retry);
+    }
+  }
+
+  void note_pause(const HttpSequence& sequence, Duration pause) {
+    if (pause == Duration(0)) return;
+    HttpJob& job = *sequence.job;
+    job.result.pause = std::max(job.result.pause, pause);
+    const bool suggests_key_limit =
+        std::exchange(has_written_since_pause_, false) && job.batch->was_parked && !sequence.shares_requests;
+    if (!suggests_key_limit || pauses_keys_ || std::exchange(has_advised_scope_, true)) return;
+    host_->log().warning(
+        "sink '{}': the Retry-After for one record pauses all others again; if the server limits single "
+        "devices, set retry_after_scope = key",
+        name_);
+  }
+
   void abandon(HttpJob& job, bool slows_down) {
     if (!std::exchange(job.abandoned, true) && slows_down) concurrency_ = (concurrency_ + 1) / 2;
   }
 
-  /// False if the rest of the sequence must be retried.
+  /// Returns false if the rest of the sequence must be retried.
   bool settle(HttpSequence& sequence, HttpProtocol::Records records, const Result<http::Response>& response) {
     HttpJob& job = *sequence.job;
     const unsigned status = response ? response->status : 0;
@@ -438,6 +453,8 @@ class HttpDestination final : public Destination {
         (is_retried(*response) && !(status == 404 && protocol_->has_own_url(*records[0]))))
       return settle_failure(sequence, records, response);
     const bool written = status >= 200 && status < 300;
+    sequence.end_repetition(records);
+    has_written_since_pause_ = has_written_since_pause_ || written;
     if (written) concurrency_ = std::min(concurrency_ + 1, pool_size_);
     if (written || protocol_->rejects_all(records, *response)) {
       sequence.narrowing.succeeded(records.size());
@@ -465,13 +482,6 @@ class HttpDestination final : public Destination {
 
   void release(HttpJob& job) {
     if (--job.open_sequences != 0) return;
-    unsigned& repeats = repeats_[job.batch->lane];
-    // Once dividing has found a failing record, the rest of the batch probably has more.
-    if (job.repeats) {
-      ++repeats;
-    } else if (job.failures == 0 && !job.has_met_outage && !job.batch->was_parked) {
-      repeats = 0;
-    }
     // An error of the whole write would pause the sink for keys that are already parked.
     if (job.batch->was_parked && !job.result.rejections.empty()) job.result.error.clear();
     job.done(std::move(job.result));
@@ -479,18 +489,22 @@ class HttpDestination final : public Destination {
   }
 
   const std::shared_ptr<Host> host_;
+  const std::string name_;
   const std::unique_ptr<const HttpProtocol> protocol_;
   const http::Url url_;
   const std::unique_ptr<PemFiles> files_;
   const std::unique_ptr<http::Client> client_;
   const std::size_t pool_size_;
-  std::size_t concurrency_ = pool_size_;  ///< less after overload
+  std::size_t concurrency_ = pool_size_;  ///< reduced after overload
   std::set<unsigned> retry_statuses_;
   const Duration timeout_;
+  const std::uint32_t batch_retries_;
+  const bool pauses_keys_;
   RequestSize request_size_;
-  std::set<std::uint16_t> timed_out_lanes_;  ///< their next job separates keys
+  StallTime stall_time_;
+  bool has_written_since_pause_ = false;
+  bool has_advised_scope_ = false;
   SuspectKeys suspects_;
-  std::map<std::uint16_t, unsigned> repeats_;  ///< by lane, in a row
   HealthCheck health_;
   RequestPace pace_;
   boost::asio::steady_timer pace_timer_;

@@ -55,6 +55,8 @@ void RunningSink::write(node::SinkWriteId id, node::SinkWrite work) {
   batch->skippable = std::move(work.skippable);
   batch->was_parked = work.was_parked;
   batch->may_detach = work.may_detach;
+  batch->is_repetition = work.is_repetition;
+  batch->batch_failures = work.batch_failures;
   batch->records.resize(batch->messages.size());
   for (std::size_t i = 0; i < batch->messages.size(); ++i) {
     rule::Record& record = batch->records[i];

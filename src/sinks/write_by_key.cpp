@@ -21,15 +21,17 @@ class WriteByKey : public std::enable_shared_from_this<WriteByKey> {
       Part& part = is_new ? parts_.emplace_back(Part{}) : parts_[found->second];
       part.indexes.push_back(i);
       part.batch->lane = batch_->lane;
+      part.batch->was_parked = batch_->was_parked;
       part.batch->messages.push_back(batch_->messages[i]);
       part.batch->records.push_back(batch_->records[i]);
       part.batch->skippable.push_back(batch_->may_skip(i));
     }
+    for (const Part& part : parts_) part.batch->is_part = parts_.size() > 1;
   }
 
   void proceed() {
-    const bool stops =
-        batch_->draining || !result_.error.empty() || std::chrono::steady_clock::now() > deadline_;
+    const bool stops = is_detached_ || batch_->draining || !result_.error.empty() ||
+                       std::chrono::steady_clock::now() > deadline_;
     if (next_ < parts_.size() && !stops) {
       start(parts_[next_++]);
     } else if (running_ == 0) {
@@ -43,7 +45,7 @@ class WriteByKey : public std::enable_shared_from_this<WriteByKey> {
  private:
   struct Part {
     std::shared_ptr<Batch> batch = std::make_shared<Batch>();
-    std::vector<std::size_t> indexes{};  ///< in the whole batch
+    std::vector<std::size_t> indexes{};  ///< the positions of its records in the whole batch
   };
 
   void start(const Part& part) {
@@ -80,9 +82,10 @@ class WriteByKey : public std::enable_shared_from_this<WriteByKey> {
   void pass_slow_keys() {
     watch();
     for (const Part& part : parts_) part.batch->draining = batch_->draining.load();
-    if (is_detached_ || !writer_.has_free_connection()) return;
+    if (is_detached_ || !batch_->may_detach || !writer_.has_free_connection()) return;
     const std::size_t started = next_;
-    proceed();
+    // Parked keys are likely to hang again, so they get only one connection.
+    if (!batch_->was_parked) proceed();
     if (next_ != started) return;
     // No further key will begin, so the lane can have back all that are not running.
     is_detached_ = true;

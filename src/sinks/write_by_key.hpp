@@ -14,7 +14,7 @@ struct KeyWriter {
 };
 
 /// Writes one key after the other, but waits for none longer than Batch::detach_after while a connection is
-/// free. Requires Batch::may_detach.
+/// free and Batch::may_detach is set.
 void write_by_key(boost::asio::io_context& io, KeyWriter writer, BatchPtr batch, Destination::Written done);
 
 }  // namespace meshmq::sinks

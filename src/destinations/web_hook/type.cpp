@@ -109,6 +109,13 @@ Result<RecordFormatPtr> compile_web_hook(const Value& params, const Value& confi
   return format;
 }
 
+Result<void> check_web_hook(const Value& config) {
+  if (const std::int64_t retries = config["batch_retries"].integer(-1);
+      retries < 0 || retries > 1'000'000'000)
+    return bad_param("batch_retries", "expected a number from 0 to 1000000000");
+  return check_http_params(config);
+}
+
 emqx5::Type http_connector_type() {
   using Form = emqx5::Field::Form;
   return {"http",
@@ -131,6 +138,15 @@ ResourceType web_hook_type() {
   params.push_back({"headers", object, "", "Headers for every request, such as credentials.", false, true});
   params.push_back({"enable_pipelining", boolean, "true",
                     "Accepted for EMQ X compatibility. A connection carries one request at a time."});
+  params.push_back(
+      {"batch_retries", number, "3", "How often a failed batch is retried unchanged before it is divided."});
+  params.push_back({"retry_after_scope",
+                    string,
+                    R"("sink")",
+                    "Whether Retry-After pauses the whole sink or only the refused key.",
+                    false,
+                    false,
+                    {"sink", "key"}});
   const ActionType action{
       .name = "data_to_webserver",
       .title = "Data to web server",
@@ -161,7 +177,7 @@ ResourceType web_hook_type() {
           .description = "An HTTP server.",
           .params = std::move(params),
           .actions = {action},
-          .check = check_http_params,
+          .check = check_web_hook,
           .connectors = {http_connector_type()}};
 }
 

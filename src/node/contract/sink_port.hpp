@@ -17,11 +17,13 @@ using SinkWriteId = StrongId<struct SinkWriteIdTag, std::uint64_t>;
 struct SinkWrite {
   std::uint16_t lane = 0;
   std::vector<mqtt::MessagePtr> records{};
-  /// For each record, whether later ones are written although it has failed twice. Empty: for none.
+  /// For each record, whether later ones are written although it has failed twice. It may be empty.
   std::vector<bool> skippable{};
-  bool was_parked = false;   ///< the records are likely to fail again
-  bool may_detach = false;   ///< the destination may send interim results
-  std::uint64_t serial = 0;  ///< identifies the write within its lane
+  bool was_parked = false;           ///< the records are likely to fail again
+  bool may_detach = false;           ///< the destination may send interim results
+  std::uint64_t serial = 0;          ///< identifies the write within its lane
+  bool is_repetition = false;        ///< the records are those of a BatchResult::kept_together
+  std::uint32_t batch_failures = 0;  ///< every record has been in at least this many batches that failed
 };
 
 /// Never calls back from within a call.

@@ -43,7 +43,12 @@ DetachedWrites::Part DetachedWrites::split(Detached& detached, rule::BatchResult
   }
   std::map<std::size_t, const rule::BatchResult::Rejection*> reasons;
   for (const rule::BatchResult::Rejection& why : result.rejections) reasons.emplace(why.index, &why);
-  Part part{.write = detached.write, .result = {.error = result.error, .pause = result.pause}};
+  Part part{.write = detached.write,
+            .result = {.error = result.error,
+                       .pause = result.pause,
+                       .accepted_size = result.accepted_size,
+                       .batch_failures = result.batch_failures,
+                       .pauses_keys = result.pauses_keys}};
   for (Held& one : detached.held) {
     if (running.contains(one.key)) continue;
     detached.keys.erase(one.key);
@@ -54,6 +59,7 @@ DetachedWrites::Part DetachedWrites::split(Detached& detached, rule::BatchResult
     if (result.refusal && result.refusal->index == at)
       part.result.refusal = {part.indexes.size(), result.refusal->error, result.refusal->record};
     part.result.outcomes.push_back(at < result.outcomes.size() ? result.outcomes[at] : rule::Outcome::retry);
+    if (!result.kept_together.empty()) part.result.kept_together.push_back(result.kept_together[at]);
     part.indexes.push_back(entries.size() - 1);
   }
   std::erase_if(detached.held, [](const Held& one) { return !one.entry.record; });

@@ -14,7 +14,7 @@ namespace meshmq::node {
 /// Thread rule: one owner.
 class DetachedWrites {
  public:
-  /// Of the later records that wait in memory behind one write. Further ones are parked.
+  /// How many later records wait in memory behind one write. Further ones are parked.
   static constexpr std::size_t waiting_max = 500;
   static constexpr std::size_t waiting_bytes_max = std::size_t{2} << 20;
 

@@ -53,7 +53,8 @@ bool LaneTriage::is_failing() const {
 
 bool LaneTriage::ask_for_more() {
   if (std::ranges::all_of(entries_, &Entry::is_doomed)) return true;
-  if (std::ranges::none_of(entries_, &Entry::is_suspect)) return false;
+  const auto holds_up_key = [](const Entry& entry) { return entry.is_suspect() || entry.is_kept(); };
+  if (std::ranges::none_of(entries_, holds_up_key)) return false;
   // One huge record must not hide the records behind it.
   std::size_t bytes = 0;
   for (std::size_t i = 1; i < entries_.size(); ++i) bytes += entries_[i].record->footprint();
@@ -76,7 +77,8 @@ std::optional<SinkWrite> LaneTriage::next(TimePoint now) {
   review(now);
   if (planner_.is_backing_off(now)) return std::nullopt;
   // Ordinary writes and the retries of parked keys take turns.
-  const bool retries_are_due = retries_.is_due(now) && !detached_.has_retries();
+  const bool retries_are_due =
+      retries_.is_due(now) && now >= evidence_.retries_wait_until && !detached_.has_retries();
   if (std::exchange(write_.of_retries, false) || !retries_are_due) writing_ = planner_.choose(now);
   if (!is_writing() && retries_are_due) {
     write_.of_retries = true;
@@ -88,14 +90,18 @@ std::optional<SinkWrite> LaneTriage::next(TimePoint now) {
 
 SinkWrite LaneTriage::begin_write(TimePoint now) {
   write_ = {++evidence_.clock, evidence_.success, evidence_.streak == 0, write_.of_retries, now};
+  write_.is_repetition = entries_[writing_[0]].is_kept();
   SinkWrite write{.was_parked = write_.of_retries,
                   .may_detach = write_.of_retries || !planner_.is_probing(),
-                  .serial = write_.began};
+                  .serial = write_.began,
+                  .is_repetition = write_.is_repetition,
+                  .batch_failures = UINT32_MAX};
   const bool may_skip = !evidence_.faulty_actions.empty() && !planner_.is_retrying();
   write.records.reserve(writing_.size());
   for (const std::size_t index : writing_) {
     Entry& entry = entries_[index];
     write.records.push_back(entry.record);
+    write.batch_failures = std::min(write.batch_failures, entry.batch_failures);
     entry.skippable =
         may_skip && evidence_.has_known_fault(*entry.record) && !assessor_.lacks_room(*entry.record);
     if (may_skip) write.skippable.push_back(entry.skippable);
@@ -171,7 +177,7 @@ void LaneTriage::detach(rule::BatchResult result) {
 void LaneTriage::settle_detached(TimePoint now) {
   while (std::optional<DetachedWrites::Part> part = detached_.take_ended(entries_)) {
     if (part->indexes.empty()) {
-      pause(part->result.pause, {}, now);
+      pause(part->result, {}, now);
       continue;
     }
     const LaneWrite last = std::exchange(write_, part->write);
@@ -193,6 +199,7 @@ void LaneTriage::settle_detached(TimePoint now) {
 
 /// Returns whether single keys have held up the write.
 bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
+  keep_together(result);
   result.outcomes.resize(writing_.size(), rule::Outcome::retry);
   planner_.divide(result, writing_, write_.of_retries);
   std::ranges::sort(result.rejections, {}, &rule::BatchResult::Rejection::index);
@@ -209,7 +216,7 @@ bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
     const bool is_explained = why != result.rejections.end() && why->index == i;
     if (is_explained && outcome == rule::Outcome::overloaded && !result.refusal)
       limited.insert(rule::order_of(*entry.record));
-    // A bridge names the record that its others wait for, so that an operator can skip it.
+    // The destination names a record that others wait for, so that an operator can skip it.
     if (is_explained && outcome == rule::Outcome::retry) blocking_.note(*entry.record, *why);
     if (outcome == rule::Outcome::written) {
       note_success(entry, now);
@@ -228,8 +235,18 @@ bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
       planner_.has_longest_backoff())
     block_untried(blocked);
   if (!blocked.empty()) park(blocked, now);
-  pause(result.pause, limited, now);
+  pause(result, limited, now);
   return !blocked.empty() || (is_partial && !write_.of_retries);
+}
+
+void LaneTriage::keep_together(const rule::BatchResult& result) {
+  // A write without outcomes has not reached the destination.
+  if (result.outcomes.empty() || (result.kept_together.empty() && !write_.is_repetition)) return;
+  for (std::size_t i = 0; i < writing_.size(); ++i) {
+    Entry& entry = entries_[writing_[i]];
+    entry.kept_batch = i < result.kept_together.size() && result.kept_together[i] ? write_.began : 0;
+    if (entry.is_kept()) entry.batch_failures = result.batch_failures;
+  }
 }
 
 void LaneTriage::settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResult::Rejection why,
@@ -309,17 +326,18 @@ void LaneTriage::park(const Blocked& blocked, TimePoint now) {
   for (auto& [key, one] : requests) request(std::move(one));
 }
 
-/// Honors a Retry-After, which may be a limit of only the `keys` that the write has just parked.
-void LaneTriage::pause(Duration asked, const std::set<broker::OrderingKey>& keys, TimePoint now) {
-  if (asked == Duration(0)) return;
-  const Duration time = std::min<Duration>(asked, std::chrono::hours(1));
+/// Honors a Retry-After. `keys` are the refused keys, which the write has just parked.
+void LaneTriage::pause(const rule::BatchResult& result, const std::set<broker::OrderingKey>& keys,
+                       TimePoint now) {
+  if (result.pause == Duration(0)) return;
+  const Duration time = std::min<Duration>(result.pause, std::chrono::hours(1));
   bool delays_keys = false;
   for (broker::ParkRequest& one : settled_.parked) {
     if (!one.delay || !keys.contains(one.key)) continue;
     one.delay = std::max(*one.delay, time);
     delays_keys = has_paused_keys_ = true;
   }
-  evidence_.note_pause(write_, delays_keys, now + time);
+  evidence_.note_pause(write_, delays_keys && result.pauses_keys, time, now);
 }
 
 void LaneTriage::request(broker::ParkRequest request) {
@@ -364,6 +382,7 @@ void LaneTriage::plan(bool has_parked, bool was_detached, TimePoint now) {
       continue;
     ++summary.left;
     summary.refused = summary.refused || has_failed;
+    summary.is_kept_again = summary.is_kept_again || (write_.is_repetition && entries_[index].is_kept());
   }
   settled_.retried += summary.left;
   summary.progress = has_parked ? evidence_.success > write_.began : summary.left < writing_.size();
@@ -405,12 +424,20 @@ void LaneTriage::recall(const std::vector<BlockingRecords::Blocker*>& blockers) 
   }
 }
 
+/// A batch that loses a record cannot be repeated unchanged, so the destination may divide the rest at once.
+void LaneTriage::release_batch(std::uint64_t batch) {
+  for (Entry& entry : entries_) {
+    if (entry.kept_batch == batch) entry.batch_failures = UINT32_MAX;
+  }
+}
+
 void LaneTriage::set_aside_skipped() {
   if (!blocking_.has_skipped() || is_writing()) return;
   take_retries();
   for (Entry& entry : entries_) {
     const BlockingRecords::Blocker* blocker = blocking_.find(*entry.record);
     if (blocker == nullptr || !blocker->skipped || assessor_.lacks_room(*entry.record)) continue;
+    if (entry.is_kept()) release_batch(entry.kept_batch);
     set_aside(entry, {0, blocker->shown.error, blocker->shown.description});
     interrupted_ = false;
   }

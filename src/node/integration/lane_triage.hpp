@@ -98,11 +98,13 @@ class LaneTriage {
   void detach(rule::BatchResult result);
   void settle_detached(TimePoint now);
   bool apply(rule::BatchResult result, TimePoint now);
+  void keep_together(const rule::BatchResult& result);
+  void release_batch(std::uint64_t batch);
   void settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResult::Rejection why, Blocked& blocked,
                   TimePoint now);
   void block_untried(Blocked& blocked) const;
   void park(const Blocked& blocked, TimePoint now);
-  void pause(Duration asked, const std::set<broker::OrderingKey>& keys, TimePoint now);
+  void pause(const rule::BatchResult& result, const std::set<broker::OrderingKey>& keys, TimePoint now);
   void request(broker::ParkRequest request);
   void note_success(Entry& entry, TimePoint now);
   void set_aside(Entry& entry, rule::BatchResult::Rejection why);

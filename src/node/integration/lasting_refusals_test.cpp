@@ -100,7 +100,16 @@ struct RefusalScene {
   }
 
   void finish(const SinkWrite& write) {
-    triage.settle(write.serial, offer(write), now);
+    std::vector<std::uint64_t> ids;
+    for (const mqtt::MessagePtr& record : write.records) ids.push_back(record->id());
+    // Only an operator's skip may change a kept batch.
+    if (write.batch_failures != UINT32_MAX) {
+      EXPECT_EQ(kept.erase(ids) != 0, write.is_repetition);
+    }
+    const bool is_lost = ids.size() > 1 && !write.was_parked && loses_request();
+    if (is_lost) kept.insert(ids);
+    const rule::BatchResult lost{.outcomes = {retry}, .kept_together = std::vector(ids.size(), true)};
+    triage.settle(write.serial, is_lost ? lost : offer(write), now);
     commit();
   }
 
@@ -145,6 +154,7 @@ struct RefusalScene {
   std::size_t size_max = SIZE_MAX;
   rule::Outcome too_large = retry;
   std::function<bool()> is_slow = [] { return false; };
+  std::function<bool()> loses_request = [] { return false; };
   Duration delay{2000};
 
   SinkEvidence evidence{.is_orphan = [](const mqtt::Message&) { return false; }};
@@ -152,6 +162,7 @@ struct RefusalScene {
   std::map<broker::OrderingKey, Key> keys;
   std::deque<std::pair<TimePoint, SinkWrite>> slow;
   std::vector<std::size_t> sizes;
+  std::set<std::vector<std::uint64_t>> kept;  ///< the batches that must be repeated unchanged
   Ids dead;
   std::size_t arrived = 0;
   std::uint64_t parks = 0;
@@ -167,6 +178,7 @@ void run_arbitrary_errors(unsigned seed) {
   if (random() % 2 == 0) scene.size_max = 1 + random() % 20;
   scene.too_large = kinds[random() % 2];
   scene.is_slow = [&random, percent = random() % 3 * 20] { return random() % 100 < percent; };
+  if (seed > 200) scene.loses_request = [&random] { return random() % 3 == 0; };
   const rule::Outcome of_first_key = kinds[random() % 6];
   for (int i = 0; i < 120; ++i) {
     const auto key = random() % 12;
@@ -193,7 +205,7 @@ void run_arbitrary_errors(unsigned seed) {
 }
 
 TEST(LastingRefusals, WhatIsAcceptedAloneArrivesOnceAndInOrderUnlessItsKeyIsBlocked) {
-  for (unsigned seed = 1; seed <= 200 && !HasFailure(); ++seed) {
+  for (unsigned seed = 1; seed <= 300 && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     run_arbitrary_errors(seed);
   }
@@ -223,6 +235,33 @@ TEST_F(LastingRefusalsTest, OtherKeysPassASlowWriteAndItsOwnKeyIsParkedBeyondThe
   EXPECT_TRUE(triage.has_running_writes());
   run(20);
   EXPECT_EQ(arrived, last_id);
+}
+
+TEST_F(LastingRefusalsTest, OnlyTheKeysOfAKeptBatchWaitForItsRepetition) {
+  loses_request = [] { return true; };
+  queue("a", 2);
+  run(1);
+  queue("a");
+  queue("b");
+  run(5);
+  EXPECT_EQ(arrived, 1U);
+  loses_request = [] { return false; };
+  run(2);
+  EXPECT_EQ(arrived, 4U);
+  EXPECT_TRUE(kept.empty());
+}
+
+TEST_F(LastingRefusalsTest, AKeyThatPausesTheSinkAgainYieldsToABacklogForFourPauses) {
+  errors = {{1, unavailable}};
+  queue("a");
+  run(1);
+  errors.clear();
+  evidence.note_pause({.of_retries = true}, false, std::chrono::seconds(2), now);
+  queue("b", 2000);
+  run(10);
+  EXPECT_EQ(ask(BlockingRequest::Action::show).count, 1U);
+  run(1);
+  EXPECT_EQ(ask(BlockingRequest::Action::show).count, 0U);
 }
 
 TEST_F(LastingRefusalsTest, ADeadLetterDoesNotEndTheRetriesOfOtherKeys) {

@@ -9,6 +9,8 @@ namespace {
 
 constexpr Duration faulty_action_memory = std::chrono::minutes(1);
 constexpr Duration success_memory = std::chrono::seconds(30);
+/// The other keys have caught up when none of their records has been written for this long.
+constexpr Duration catch_up_gap{500};
 
 }  // namespace
 
@@ -20,6 +22,8 @@ void SinkEvidence::note_success(const LaneEntry& entry, const LaneWrite& write, 
       own->second = success;
   }
   success_began = std::max(success_began, write.began);
+  if (now < retries_wait_until)
+    retries_wait_until = std::clamp(now + catch_up_gap, retries_wait_until, retries_wait_limit);
   streak = 0;
   key_pauses = 0;
   rejecting_since.reset();
@@ -50,11 +54,16 @@ void SinkEvidence::note_fault(const LaneEntry& entry, TimePoint now) {
   action = {now + faulty_action_memory, rule::order_of(*entry.record), action.strikes + 1};
 }
 
-void SinkEvidence::note_pause(const LaneWrite& write, bool delays_keys, TimePoint until) {
+void SinkEvidence::note_pause(const LaneWrite& write, bool delays_keys, Duration time, TimePoint now) {
   if (!write.of_retries) ++key_pauses;
   if (delays_keys && key_pauses <= key_pauses_max) return;
   key_pauses = 0;
-  paused_until = std::max(paused_until, until);
+  paused_until = std::max(paused_until, now + time);
+  honors_pause = true;
+  if (!write.of_retries) return;
+  // A record that is always refused would otherwise begin the next pause as soon as this one ends.
+  retries_wait_until = paused_until + catch_up_gap;
+  retries_wait_limit = retries_wait_until + 4 * time;
 }
 
 bool SinkEvidence::has_known_fault(const mqtt::Message& record) const {

@@ -11,7 +11,7 @@ namespace meshmq::node {
 namespace {
 
 constexpr Duration running_write_wait = std::chrono::seconds(30);
-/// Shorter, because the change may be what ends a write that hangs.
+/// The wait after a change is shorter, because the change may be what ends a write that hangs.
 constexpr Duration running_write_wait_after_change = std::chrono::seconds(10);
 /// A lane that has not left continues this long after the last request to drain it.
 constexpr Duration drain_lifetime = std::chrono::seconds(2);
@@ -62,7 +62,7 @@ void SinkWriter::reopen_if_due(Now now) {
   if (!resource_) return context_.port->close(status_.id);
   connected_ = unreachable_ = false;
   context_.port->open(*resource_);
-  evidence_.paused_until = now.mono;
+  evidence_.end_pause(now.mono);
   for (auto& [name, lane] : lanes_) lane.triage.start_over();
 }
 
@@ -72,9 +72,10 @@ void SinkWriter::set_dead_letters_full(bool full) {
 }
 
 bool SinkWriter::is_failing() const {
-  return is_running() && (unreachable_ || std::ranges::any_of(lanes_, [this](const auto& lane) {
-                            return lane.second.triage.is_failing() && !draining_.contains(lane.first);
-                          }));
+  return is_running() &&
+         (unreachable_ || evidence_.honors_pause || std::ranges::any_of(lanes_, [this](const auto& lane) {
+            return lane.second.triage.is_failing() && !draining_.contains(lane.first);
+          }));
 }
 
 SinkStatus SinkWriter::status() const {
@@ -230,7 +231,7 @@ BlockingReply SinkWriter::handle(const BlockingRequest& request, Now now) {
     if (!lane.given_up) lane.triage.handle(request, reply);
   }
   if (request.action == BlockingRequest::Action::show) return reply;
-  if (reply.count != 0) evidence_.paused_until = now.mono;
+  if (reply.count != 0) evidence_.end_pause(now.mono);
   if (reply.count != 0 && request.action == BlockingRequest::Action::skip)
     context_.log.warning("sink '{}': an operator has skipped {} records", status_.id, reply.count);
   tick(now);
@@ -247,6 +248,7 @@ bool SinkWriter::drain(const std::string& lane, Duration wait, Now now) {
 }
 
 void SinkWriter::tick(Now now) {
+  if (now.mono >= evidence_.paused_until) evidence_.honors_pause = false;
   std::erase_if(draining_, [&](const auto& one) { return one.second.until <= now.mono; });
   reopen_if_due(now);
   for (auto& [name, lane] : lanes_) advance(name, lane, now);

@@ -22,6 +22,8 @@ void WritePlanner::start_over() {
 WritePlanner::Indexes WritePlanner::choose(TimePoint now) {
   const auto oldest =
       static_cast<std::size_t>(std::ranges::find_if(entries_, &LaneEntry::is_suspect) - entries_.begin());
+  if (std::ranges::any_of(entries_, &LaneEntry::is_kept)) return choose_with_kept_batches(oldest, now);
+  has_repeated_ = false;
   if (oldest == entries_.size()) {
     step_ = Step::in_order;
     probe_skips_[0] = probe_skips_[1] = 0;
@@ -34,6 +36,36 @@ WritePlanner::Indexes WritePlanner::choose(TimePoint now) {
   if (now < retry_at_) return step_ == Step::retry ? Indexes() : choose_bypass({});
   step_ = Step::retry;
   return {oldest};
+}
+
+/// The kept batch that has waited longest takes turns with the keys that are in no such batch.
+WritePlanner::Indexes WritePlanner::choose_with_kept_batches(std::size_t oldest, TimePoint now) {
+  Keys kept;
+  std::uint64_t batch = UINT64_MAX;
+  for (const LaneEntry& entry : entries_) {
+    if (!entry.is_kept()) continue;
+    kept.insert(rule::order_of(*entry.record));
+    batch = std::min(batch, entry.kept_batch);
+  }
+  if (!std::exchange(has_repeated_, false) && now >= repeat_at_) return choose_repetition(batch);
+  if (oldest < entries_.size() && now >= retry_at_ &&
+      !kept.contains(rule::order_of(*entries_[oldest].record))) {
+    step_ = Step::retry;
+    return {oldest};
+  }
+  Indexes others = choose_bypass(std::move(kept));
+  if (others.empty() && now >= repeat_at_) return choose_repetition(batch);
+  return others;
+}
+
+WritePlanner::Indexes WritePlanner::choose_repetition(std::uint64_t batch) {
+  step_ = Step::in_order;
+  has_repeated_ = true;
+  Indexes chosen;
+  for (std::size_t i = 0; i < entries_.size(); ++i) {
+    if (entries_[i].kept_batch == batch) chosen.push_back(i);
+  }
+  return chosen;
 }
 
 WritePlanner::Indexes WritePlanner::choose_retries() const {
@@ -119,7 +151,7 @@ void WritePlanner::note(const Summary& summary, TimePoint now) {
   const bool is_front = summary.was_detached || step_ == Step::in_order || step_ == Step::retry;
   if (is_front && summary.progress) backoff_ = Duration(0);
   if (summary.is_interrupted() || (summary.has_parked && !summary.progress)) {
-    back_off(resume_at_, now);
+    back_off(summary.is_kept_again ? repeat_at_ : resume_at_, now);
   } else if (is_front && summary.refused) {
     back_off(retry_at_, now);
   }

@@ -29,6 +29,7 @@ class WritePlanner {
     bool progress = false;
     bool has_parked = false;
     bool was_detached = false;
+    bool is_kept_again = false;  ///< the write was a repetition, and must be repeated once more
 
     bool is_interrupted() const { return left != 0 && !refused && !has_parked; }
   };
@@ -47,7 +48,7 @@ class WritePlanner {
   /// Chooses the next step, and the backoff before it.
   void note(const Summary& summary, TimePoint now);
   void note_detached() { step_ = Step::bypass; }
-  void retry_now() { resume_at_ = retry_at_ = {}; }
+  void retry_now() { resume_at_ = retry_at_ = repeat_at_ = {}; }
   void start_over();
 
   bool is_backing_off(TimePoint now) const { return now < resume_at_; }
@@ -66,6 +67,8 @@ class WritePlanner {
 
   Indexes choose_batch(const BatchDivision& division,
                        const std::function<bool(const LaneEntry&)>& fits) const;
+  Indexes choose_with_kept_batches(std::size_t oldest, TimePoint now);
+  Indexes choose_repetition(std::uint64_t batch);
   Indexes choose_bypass(Keys blocked);
   Indexes choose_probe(std::size_t oldest, TimePoint now);
   void back_off(TimePoint& until, TimePoint now);
@@ -78,9 +81,11 @@ class WritePlanner {
   Step step_ = Step::in_order;
   std::uint64_t last_retry_ = 0;  ///< the stamp of the last refusal at the front of the lane
   Duration backoff_{0};
-  TimePoint resume_at_{};    ///< no write begins before this time
-  TimePoint retry_at_{};     ///< when the oldest failing record is due
-  TimePoint overtake_at_{};  ///< when a probe may next pass a record of its own key
+  TimePoint resume_at_{};      ///< no write begins before this time
+  TimePoint retry_at_{};       ///< when the oldest failing record is due
+  TimePoint overtake_at_{};    ///< when a probe may next pass a record of its own key
+  TimePoint repeat_at_{};      ///< when the next kept batch is due
+  bool has_repeated_ = false;  ///< the last write was a kept batch
   /// How many candidates the next probe skips: of other clients, and behind a record of the same client.
   std::size_t probe_skips_[2] = {};
 };

@@ -17,7 +17,8 @@ constexpr std::string_view settings_after_0_2[] = {"reject_after", "max_dead_let
                                                    "dead_letter_overflow", "ordering_key", "escape_json"};
 constexpr std::string_view settings_after_0_3[] = {"srv_record", "write_concern", "native_dates",
                                                    "literal_payloads"};
-constexpr std::string_view settings_after_0_4[] = {"give_up_after", "wait_replicas", "park_over_quota"};
+constexpr std::string_view settings_after_0_4[] = {"give_up_after", "wait_replicas", "park_over_quota",
+                                                   "batch_retries", "retry_after_scope"};
 
 std::string newer_setting_in(const std::string& json, std::span<const std::string_view> newer) {
   const Value settings = json::parse_json(json).value_or(Value());

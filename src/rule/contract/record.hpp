@@ -37,7 +37,7 @@ class RecordWriter {
 /// What a record carries besides its fields. It is stored as the properties of the message, which version 0.2
 /// preserves and ignores. Each part may be empty. The views are borrowed.
 struct RecordNotes {
-  /// Of a record that has been queued again, as a message with another id and time.
+  /// The original ID and time of a record that has been queued again as another message.
   struct Identity {
     std::uint64_t id = 0;
     WallMillis created_at = 0;
@@ -61,24 +61,24 @@ struct RecordNotes {
 std::uint64_t order_of(const mqtt::Message& record);
 /// The beginning of the payload, which names the rule and the action. Empty if the message is not a record.
 std::string_view action_prefix(const mqtt::Message& record);
-/// Equal for the records of one action.
+/// A number that is equal for the records of one action.
 std::uint64_t action_key(const mqtt::Message& record);
 
 /// A record is self-contained: it is still delivered after its rule has been changed or deleted. The views
 /// borrow from the message.
 struct Record {
-  std::uint64_t id = 0;    ///< the same for every attempt, so that the destination can deduplicate
-  std::string_view key{};  ///< the publisher's client id
+  std::uint64_t id = 0;                  ///< stays the same in every attempt, for deduplication
+  std::string_view key{};                ///< the publisher's client id
   std::optional<std::uint64_t> order{};  ///< RecordNotes::order, which takes the place of `key` for ordering
   WallMillis created_at = 0;
   std::uint32_t nanos = 0;  ///< below a million; keeps apart the records of one millisecond
   std::string_view rule_id{};
   std::string_view action_id{};
   std::string_view columns{};
-  /// Their meaning is agreed between the action's RecordFormat and the destination.
+  /// The meaning of the fields is agreed between the action's RecordFormat and the destination.
   std::vector<std::optional<std::string_view>> fields{};
 
-  /// Reuses the memory of `fields`. False if the message is not a record.
+  /// Reuses the memory of `fields`. Returns false if the message is not a record.
   [[nodiscard]] bool decode(const mqtt::Message& message);
 };
 
@@ -86,8 +86,8 @@ struct Record {
 enum class Outcome : std::uint8_t {
   written,
   retry,        ///< not written, or not known to be; it is offered again after a backoff
-  overloaded,   ///< the same, and the whole sink slows down
-                // The rest have a Rejection. They are observations, on which node::LaneTriage decides.
+  overloaded,   ///< the record is retried, and the whole sink slows down
+                // The following outcomes have a Rejection, on which node::LaneTriage decides.
   rejected,     ///< the destination blames the record
   failed,       ///< the destination answered with an error that may or may not concern the record
   unanswered,   ///< the destination was reached, but did not answer
@@ -111,6 +111,10 @@ struct BatchResult {
   std::size_t accepted_size = 0;
   /// In an interim result, which records are still being written. Later results repeat the other outcomes.
   std::vector<bool> running{};
+  /// Which records the lane must offer again as a batch of their own. It may be empty.
+  std::vector<bool> kept_together{};
+  std::uint32_t batch_failures = 0;  ///< the SinkWrite::batch_failures of that batch
+  bool pauses_keys = false;          ///< `pause` may concern only the keys that were refused
 };
 
 }  // namespace meshmq::rule

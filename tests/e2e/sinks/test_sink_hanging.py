@@ -37,7 +37,7 @@ class WebHook(HangingRecord, SceneTest):
         self.server.answer, released, attempts = answer, threading.Event(), []
         self.hangs, self.release = lambda: len(attempts), released.set
         self.addCleanup(self.release)
-        self.sink({"body": "${payload}", "batch": "lines"}, lanes=1, request_timeout="4s")
+        self.sink({"body": "${payload}", "batch": "lines"}, lanes=1, request_timeout="4s", batch_retries=0)
         self.check_other_keys_pass()
 
 

@@ -18,7 +18,7 @@ class RetryAfter(Recovery, SceneTest):
         self.server.answer = lambda request: 429 if request.body == b"limited" else 200
         relay = self.relay()
         relay.rewrite = lambda response: response.replace(b"429 X", b"429 X\r\nRetry-After: 600")
-        self.sink(url=f"http://127.0.0.1:{relay.port}", lanes=1)
+        self.sink(url=f"http://127.0.0.1:{relay.port}", lanes=1, retry_after_scope="key")
         for count, name in enumerate(devices, 1):
             self.node.client(name).publish(GOOD, "limited", qos=1)
             eventually_equal(lambda: len(blocking(self.node)), count, "the parked keys")
@@ -79,12 +79,14 @@ class Bridge(SceneTest):
     def test_retries_do_not_multiply_later_messages(self):
         self.exceed_quota(1)
         self.assertEqual(self.lift_quota(3), [b"n0", b"other"] * 2)
+        self.assertEqual(self.node.log().count("park_over_quota = true"), 1)
 
     def test_other_clients_pass_a_parked_one(self):
         self.exceed_quota(1200, park_over_quota=True)
         wait_figure(self.node, "written", 1)
         received = self.lift_quota(1202)
         self.assertEqual(received[received.index(b"other") + 1 :], numbered("n", 1200))
+        self.assertNotIn("park_over_quota = true", self.node.log())
 
     def test_a_message_over_the_remote_quota_can_be_skipped(self):
         node, _ = self.bridge()

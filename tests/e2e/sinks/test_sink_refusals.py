@@ -8,7 +8,7 @@ import sys
 from harness import SceneTest, eventually, eventually_equal, main
 from sinks.test_sink_blocking import blocking, queue_backlog
 from sinks.test_sink_outcomes import KafkaWithElections
-from sinks.test_sink_recovery import Recovery
+from sinks.test_sink_recovery import OtherSource, Recovery
 from support import server_pairs, sink_servers as servers
 from support.sink_checks import numbered
 from support.sink_servers import GOOD
@@ -117,6 +117,16 @@ class MariaDb(Recovery, SceneTest):
         self.wait_stored(queue_backlog(self.node, 3, 5)[5:])
         self.server.query("drop trigger refuse")
         wait_figure(self.node, "written", 15)
+
+    def test_a_member_that_is_out_of_service_is_left(self):
+        # Connections through this relay come from another address, which gets Galera's error.
+        relay = self.relay()
+        relay.host = OtherSource(self.host)
+        signal = "if user() like '%.2' then signal sqlstate '08S01' set mysql_errno = 1047; end if"
+        self.server.query(f"delimiter //\ncreate trigger unready before insert on sunk for each row {signal}")
+        self.addCleanup(self.server.query, "drop trigger unready")
+        self.sink(server=f"127.0.0.1:{relay.port},127.0.0.1")
+        self.assert_stored_once(queue_backlog(self.node, 1, 5))
 
 
 class InfluxDb3(Recovery, SceneTest):
