@@ -66,9 +66,9 @@ struct Batch {
 };
 using BatchPtr = std::shared_ptr<const Batch>;
 
-/// A destination's constructor opens no connection. The object may be destroyed at any time outside its own calls, and must then
-/// cancel its work; the batches it has not answered are retried. When the node stops, the loop runs a moment
-/// longer for the last writes to sockets.
+/// A destination's constructor opens no connection. The object may be destroyed at any time outside its own
+/// calls, and must then cancel its work; the batches it has not answered are retried. When the node stops,
+/// the loop runs a moment longer for the last writes to sockets.
 class Destination {
  public:
   using Written = std::function<void(rule::BatchResult)>;
