@@ -1,4 +1,4 @@
-// `streams`
+// The commands of the group `streams`.
 
 #include "admin/commands/command.hpp"
 #include "admin/context/rfc3339.hpp"
@@ -56,7 +56,7 @@ StreamDone stream_answer(const Call& call, std::string (*text_of)(const json::Va
   };
 }
 
-/// Adds the words from `first` on. False: the call has been rejected.
+/// Adds the words from `first` on. Returns false if it has rejected the call.
 bool take_stream_fields(const Call& call, std::size_t first, broker::QueueFields& fields) {
   for (const std::string& word : std::span(call.words).subspan(first)) {
     const std::size_t equals = word.find('=');

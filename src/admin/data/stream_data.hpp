@@ -7,7 +7,7 @@
 
 namespace meshmq::admin {
 
-/// Without those of configuration files.
+/// Exports all streams except those that configuration files define.
 std::vector<Json> export_streams(Context& context);
 /// A stream that exists takes the row's settings. A refused row becomes a note.
 void import_stream(Context& context, const boost::json::value& row, Now now, ImportReport& report);

@@ -13,10 +13,10 @@
 
 namespace meshmq::admin {
 
-/// Called once, perhaps before the operation returns.
+/// Receives an operation's result once, perhaps before the operation returns.
 using StreamDone = std::function<void(const Result<json::Value>&)>;
 
-/// Its settings; queue_fields() is the reverse.
+/// A stream's settings as JSON; queue_fields() is the reverse.
 json::Value stream_view(const broker::StreamDefinition& stream);
 
 void list_streams(Context& context, Now now, const StreamDone& done);
@@ -25,13 +25,13 @@ void show_stream(Context& context, const std::string& name, Now now, const Strea
 void create_stream(Context& context, const broker::QueueFields& fields, Now now, const StreamDone& done);
 void update_stream(Context& context, const std::string& name, const broker::QueueFields& fields, Now now,
                    const StreamDone& done);
-/// With its messages.
+/// Deletes the declaration and the messages of a stream.
 Result<void> delete_stream(Context& context, const std::string& name, Now now);
 
 /// Gets one value from each running node: an object, unless the node has failed.
 void survey_stream_nodes(Context& context, const std::vector<std::string>& words, Now now,
                          const std::function<void(const std::vector<json::Value>&)>& done);
-/// This node's answer to `streams local ...`: docs/wire/streams-v1.md. False: the words are no request.
+/// This node's answer to `streams local ...`: docs/wire/streams-v1.md. Returns false for an unknown request.
 bool answer_stream_survey(Context& context, std::span<const std::string> words,
                           const std::function<void(const json::Value&)>& done);
 

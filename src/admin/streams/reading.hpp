@@ -6,7 +6,7 @@
 
 namespace meshmq::admin {
 
-/// As an operator has written it. Empty values take their defaults.
+/// The parameters of a read, as an operator has written them. Empty values take their defaults.
 struct StreamRange {
   std::string_view stream{};
   std::string_view topic{};

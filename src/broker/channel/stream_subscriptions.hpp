@@ -18,7 +18,7 @@ class StreamSubscriptions {
  public:
   struct Outcome {
     mqtt::ReasonCode code{};  ///< for SUBACK
-    std::string_view text{};  ///< why it is refused; a literal
+    std::string_view text{};  ///< the reason for a refusal, as a literal
     std::uint64_t reader = 0;
   };
   struct Reading {
@@ -28,22 +28,20 @@ class StreamSubscriptions {
 
   virtual ~StreamSubscriptions() = default;
 
-  /// The names that the ACL must allow: none if its filter is invalid. Nothing if it is an ordinary
-  /// subscription.
+  /// The names that the ACL must allow for a subscription. The list is empty if the filter is invalid, and absent if the subscription is an ordinary one.
   virtual std::optional<std::vector<std::string>> acl_subjects(Session& session,
                                                                std::string_view subscription) = 0;
-  /// Those of all readers of the connection.
+  /// Appends the ACL subjects of all readers of the connection.
   virtual void add_acl_subjects(const Channel& channel, std::vector<TopicUse>& to) = 0;
 
-  /// Only for a subscription that has acl_subjects(), after their check. Unless it is refused, confirm() must
-  /// follow.
+  /// Adds a reader for a subscription whose acl_subjects() were allowed. Unless the reader is refused, confirm() must follow.
   virtual Outcome subscribe(Channel& channel, std::string_view subscription, SubscriptionOptions options,
                             mqtt::UserProperties properties) = 0;
-  /// True if the stream has yet to answer. `retry` is then called when it has, or when the reader has ended.
+  /// Whether the stream has yet to respond. If so, `retry` is called on the response or when the reader ends.
   virtual bool awaits_stream(std::uint64_t reader, std::function<void(Now)> retry) = 0;
   /// SUBACK is about to be sent. Returns the refusal, if any; otherwise messages may follow.
   virtual std::optional<Outcome> confirm(std::uint64_t reader) = 0;
-  /// False: the connection has no such reader.
+  /// Removes a reader. Returns false if the connection has none with this subscription.
   virtual bool unsubscribe(const Channel& channel, std::string_view subscription) = 0;
 
   /// The connection's reader whose filter matches the topic, for `trace explain`.

@@ -14,11 +14,11 @@ struct LocalStream {
   LocalStream(World& world, Session& lane, Now now) : log(world, lane, now) {}
 
   StreamLog log;
-  /// Readers get nothing beyond it, because a failover could take that back.
+  /// Readers get nothing beyond this position, because a failover could lose later messages.
   std::optional<StreamPosition> committed;
   std::optional<StreamPosition> committing;
-  bool has_news = false;    ///< for its readers
-  bool is_reading = false;  ///< for its index
+  bool has_news = false;    ///< `committed` has changed, and the readers do not know yet
+  bool is_reading = false;  ///< rows are being read for the index
 };
 
 /// Follows lanes as they come and go, and has each indexed, trimmed and committed. Thread rule: one owner.
@@ -30,13 +30,13 @@ class LocalStreams final : public StreamAppender {
   std::function<void(const std::string& lane)> on_change;
   std::function<std::size_t(const std::string& lane)> count_readers;
 
-  /// False while restored lanes may yet be discarded in favor of their replicas.
+  /// A node does not serve streams while restored lanes may yet be discarded in favor of their replicas.
   void set_serving(bool serving) { serving_ = serving; }
   /// Limits each stream, in addition to its own settings.
   void set_space(std::uint64_t bytes) { space_ = bytes; }
 
   void append(Session& lane, Outgoing outgoing, Now now) override;
-  /// nullptr unless the lane is here and may be served. Valid during one call into the broker.
+  /// Returns the stream if its lane is here and may be served. The pointer is valid during one call into the broker.
   LocalStream* find(const std::string& lane, Now now);
   /// Makes the next work() look at the lane.
   void wake(std::string_view lane);
@@ -45,13 +45,13 @@ class LocalStreams final : public StreamAppender {
   bool has_work() const { return !due_.empty(); }
   void tick(Now now);
 
-  /// By lane, declared or not.
+  /// The statistics of each lane, whether or not its stream is declared.
   std::map<std::string, StreamStats> stats(Now now);
   std::vector<std::uint64_t> sizes() const;
 
  private:
   LocalStream& open(Session& lane, Now now);
-  /// For a continuation: nullptr if that epoch has ended.
+  /// Finds the stream again after an asynchronous step. Returns nullptr if `epoch` has ended.
   LocalStream* resume(const std::string& lane, StreamEpoch epoch);
   void continue_indexing(const std::string& lane, LocalStream& stream);
   void commit(const std::string& lane, LocalStream& stream);

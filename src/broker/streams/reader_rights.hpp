@@ -14,7 +14,7 @@ class ReaderRights {
   /// `filter` lacks the mountpoint.
   ReaderRights(std::string_view stream, std::string_view filter, mqtt::QoS qos);
 
-  /// `$stream/NAME/FILTER` and FILTER.
+  /// The names that the ACL must allow: `$stream/NAME/FILTER` and FILTER.
   std::vector<std::string> subjects() const { return {history_, filter_}; }
   Judgment subscription(World& world, Channel& channel) const;
   /// A rule may deny single topics of an allowed filter. `topic` has the mountpoint.

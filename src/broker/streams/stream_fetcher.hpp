@@ -19,7 +19,7 @@ class StreamFetcher {
   const std::string& filter() const { return fetch_.filter; }
   bool is_attached() const { return sequence_ != 0; }
 
-  /// Must be called at the start and after each page, if only with no room.
+  /// Requests the next page. Call it at the start and after each page, even if there is no room.
   void request(PageSize room, Now now);
   /// The signal's page, if it is the next one or a final refusal.
   StreamPage* accept(StreamSignal& signal, Now now);

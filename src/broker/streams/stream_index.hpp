@@ -12,7 +12,7 @@
 
 namespace meshmq::broker {
 
-/// Twelve bytes per message, in the order of time. A topic is reduced to three short hashes: of the first two
+/// The index has twelve bytes per message, in the order of time. A topic is reduced to three short hashes: of the first two
 /// levels that vary within the stream, and of the rest. Thread rule: one owner.
 class StreamIndex {
  public:
@@ -24,19 +24,19 @@ class StreamIndex {
     RowNumber row = 0;
   };
   struct Selection {
-    std::vector<Location> found{};  ///< all that match, and a few that do not
-    std::size_t bytes = 0;          ///< up to twice their size
-    StreamTime reached = 0;         ///< the next selection continues after it
+    std::vector<Location> found{};  ///< every matching message, and a few others
+    std::size_t bytes = 0;          ///< between the size of `found` and twice that
+    StreamTime reached = 0;         ///< the next selection continues after this time
   };
 
   explicit StreamIndex(std::string_view stream_filter);
 
   bool empty() const { return blocks_.empty(); }
-  /// Heap bytes, roughly.
+  /// The approximate size of the index on the heap.
   std::size_t memory() const;
-  /// Returns the time that it got: the first unused one from `at.ts` on.
+  /// Returns the time that the message is given: the first unused one from `at.ts` on.
   StreamTime insert(Location at, std::string_view topic, std::size_t bytes);
-  /// For both, the index must not be empty.
+  /// front() and pop_front() require an index that is not empty.
   Location front() const;
   void pop_front();
   /// The first messages with `after` < ts <= `until`.
@@ -47,7 +47,7 @@ class StreamIndex {
   static constexpr unsigned hash_bits = 9;
 
   struct Entry {
-    std::uint32_t offset;  ///< from the time of its block
+    std::uint32_t offset;  ///< microseconds since the key of the block
     std::uint32_t row_low;
     std::uint32_t hashes : 3 * hash_bits;
     std::uint32_t size_log2 : 5;

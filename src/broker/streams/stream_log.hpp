@@ -13,29 +13,29 @@
 
 namespace meshmq::broker {
 
-/// Lasts for one epoch: from the lane's arrival until it leaves. It appends at once, but can be read and
+/// A log lasts for one epoch, from the lane's arrival until its departure. The log appends at once, but can be read and
 /// trimmed only after it has indexed the rows that the lane brought along. Rationale: ADR 40. Thread rule:
 /// one owner.
 class StreamLog {
  public:
   StreamLog(World& world, Session& lane, Now now);
 
-  /// If this is false for the lane of its name, no other method may be called.
+  /// Whether `lane` is still in this log's epoch. If not, no other method may be called.
   bool belongs_to(const Session* lane) const;
   StreamEpoch epoch() const { return epoch_; }
   Session& lane() const { return lane_; }
   static std::uint64_t bytes_in(const Session& lane);
   StreamStats stats() const;
 
-  /// A new message, or a record of another instance of the stream that is being merged into this one.
+  /// Stores a new message, or a record of another instance of the stream that is being merged.
   /// `space`: the bytes that the node can spare for the stream.
   void append(Outgoing outgoing, std::uint64_t space, Now now);
-  /// Drops a portion of the oldest messages. False: there are more to drop.
+  /// Drops a portion of the oldest messages. Returns false if more must be dropped.
   bool trim(const StreamDefinition& limits, std::uint64_t space, Now now);
 
   // --- indexing
   bool is_indexed() const { return is_indexed_; }
-  /// The next rows for index_rows(). Empty if that must wait, or is complete.
+  /// The next rows for index_rows(). The list is empty if indexing must wait or is complete.
   std::vector<RowNumber> rows_to_index();
   void index_rows(const std::vector<StoredMessage>& rows);
 
@@ -71,9 +71,9 @@ class StreamLog {
   Session& lane_;
   StreamState& state_;
   const StreamEpoch epoch_;
-  /// For messages that a move or a restart had only buffered. Their times precede those of `epoch_`.
+  /// Stamps the messages that a move or a restart had only buffered, with times before those of `epoch_`.
   StreamStamp recovered_;
-  StreamTime clock_ = 0;  ///< the next message is later
+  StreamTime clock_ = 0;  ///< the next message gets a later time
   IdsBeforeFailure recent_ids_;
 
   StreamIndex index_;

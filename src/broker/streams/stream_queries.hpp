@@ -21,7 +21,7 @@ class StreamQueries {
   StreamQueries(World& world, StreamPort& port) : world_(world), port_(port) {}
 
   void start(const StreamQuery& wanted, Done done, Now now);
-  /// False: the page is not for a query.
+  /// Returns false if the page does not belong to a query.
   bool handle(StreamSignal& signal, Now now);
   void node_down(std::uint16_t node);
   void tick(Now now);

@@ -81,7 +81,7 @@ StreamReaders::Outcome StreamReaders::subscribe(Channel& channel, std::string_vi
   if (!since)
     return {ReasonCode::topic_filter_invalid,
             "the offset must be earliest, latest, Unix microseconds or a duration such as -1h"};
-  // Its client would not subscribe again after a reconnect.
+  // The client of a persistent session would not subscribe again after a reconnect.
   if (session.expiry_s != 0)
     return {ReasonCode::implementation_specific_error, "a persistent session cannot read a stream"};
   ReaderRights rights(stream.name, filter->substr(session.mountpoint().size()), options.qos());
@@ -186,7 +186,7 @@ void StreamReaders::handle(StreamSignal& signal, Now now) {
                "the stream's history has changed after a failure; read it again");
   release_suback(*reader);
   if (reader->unsent.empty()) reader->progress_at = now.mono;
-  // Requested first, so that the next page is read while this one is sent.
+  // The next page is requested first, so that it is read while this one is sent.
   request_more(*reader);
   for (StreamMessage& record : page->records) {
     reader->unsent_bytes += record.message->footprint();
@@ -228,7 +228,7 @@ bool StreamReaders::has_room(const Reader& reader, const Session& session) const
          world_.delivery.can_lease(session, replay_qos(reader.options, reader.unsent.front().message->qos()));
 }
 
-/// False: the message must wait for a backend.
+/// Returns false if the first unsent message must wait for a backend.
 bool StreamReaders::deliver_first(Reader& reader, Channel& channel) {
   Session& session = *channel.session;
   const mqtt::Message& record = *reader.unsent.front().message;
@@ -247,7 +247,7 @@ bool StreamReaders::deliver_first(Reader& reader, Channel& channel) {
   return true;
 }
 
-/// Returns the number of messages that it has sent or skipped.
+/// Returns the number of messages that were sent or skipped.
 std::size_t StreamReaders::pump(Reader& reader, Channel& channel) {
   if (!has_room(reader, *channel.session) || !may_deliver(reader, channel)) return 0;
   std::size_t count = 0;
@@ -260,7 +260,7 @@ std::size_t StreamReaders::pump(Reader& reader, Channel& channel) {
   return count;
 }
 
-/// Readers are polled, so that PUBACK needs no test for them. Those that stand still are left to tick().
+/// Readers are polled, so that PUBACK needs no test for them. Stalled readers are left to tick().
 void StreamReaders::work(Now now) {
   constexpr Duration stalled_after = std::chrono::seconds(1);
   now_ = now;
@@ -277,7 +277,7 @@ void StreamReaders::work(Now now) {
     reader->is_active = !reader->unsent.empty() && now.mono < reader->progress_at + stalled_after;
     if (reader->is_active) count == 0 ? active_.push_back(reader->id) : served.push_back(reader->id);
   }
-  // The other readers of their connections get the next room.
+  // Served readers go last, so that the readers of one connection take turns.
   active_.insert(active_.end(), served.begin(), served.end());
   has_news_ = turns != 0;
 }

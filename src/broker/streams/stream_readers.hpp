@@ -53,7 +53,7 @@ class StreamReaders final : public StreamSubscriptions {
     SubscriptionOptions options;
     ReaderRights rights;
     StreamFetcher fetcher;
-    TimePoint progress_at{};  ///< when it subscribed, or last sent a message
+    TimePoint progress_at{};  ///< when the reader subscribed, or last sent a message
     TimePoint asks_backend_at{};
     std::function<void(Now)> suback{};
     std::optional<Outcome> refusal{};
@@ -65,7 +65,7 @@ class StreamReaders final : public StreamSubscriptions {
 
   Reader* find(ReaderId id);
   std::vector<Reader*> readers_of(const Channel& channel);
-  /// nullptr: the connection has ended.
+  /// Returns nullptr if the reader's connection has ended.
   Channel* channel_of(const Reader& reader) const;
   void remove(Reader& reader);
   void release_suback(Reader& reader);
@@ -84,11 +84,11 @@ class StreamReaders final : public StreamSubscriptions {
   Closing& closing_;
   Authorizing& authorizing_;
   StreamPort& port_;
-  Now now_;  ///< of the last iteration of the event loop
+  Now now_;  ///< the time of the last iteration of the event loop
   bool low_memory_ = false;
   std::map<ReaderId, Reader> readers_;
   std::set<std::pair<ConnId, ReaderId>> by_connection_;
-  std::deque<ReaderId> active_;  ///< with unsent messages, in the order of their turns
+  std::deque<ReaderId> active_;  ///< the readers with unsent messages, in the order of their turns
   bool has_news_ = false;
   std::vector<std::function<void(Now)>> due_subacks_;
 };

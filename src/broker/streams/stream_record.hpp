@@ -16,7 +16,7 @@ struct StreamStamp {
 /// A record keeps the topic and ID of its message, so that moves and merges recognize duplicates. Its header
 /// replaces the publisher, and holds the expiry, so that the lane never drops a record by itself.
 mqtt::MessagePtr make_stream_record(const mqtt::Message& message, StreamStamp stamp);
-/// Nothing if the message is no record.
+/// Returns nothing if the message is not a record.
 std::optional<StreamStamp> stamp_of_record(const mqtt::Message& message);
 bool is_record_from(const mqtt::Message& record, std::string_view client_id);
 /// The message for a reader, with the user property `ts`; nullptr if it has expired.

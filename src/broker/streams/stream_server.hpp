@@ -13,12 +13,12 @@ namespace meshmq::broker {
 /// the disk and on the link to their node. Thread rule: one owner.
 class StreamServer {
  public:
-  static constexpr std::size_t readers_max = 1000;  ///< of one stream
+  static constexpr std::size_t readers_max = 1000;  ///< the limit for each stream
   static constexpr std::size_t disk_reads_max = 16;
 
   StreamServer(World& world, LocalStreams& streams, StreamPort& port);
 
-  /// A fetch or a detach.
+  /// Handles a reader's fetch or detach.
   void handle(StreamSignal signal, Now now);
   void node_down(std::uint16_t node);
   void work(Now now);
@@ -36,9 +36,9 @@ class StreamServer {
     std::uint64_t sequence = 0;
     StreamFetch fetch{};
     TimePoint heard_at{};
-    std::optional<TimePoint> answered_at{};  ///< none: the fetch is open
+    std::optional<TimePoint> answered_at{};  ///< unset while the fetch is open
     StreamTime end_at_arrival = stream_end;
-    std::size_t link_bytes = 0;  ///< of its page that is being read or sent
+    std::size_t link_bytes = 0;  ///< the size of the page that is being read or sent
     bool has_turn = false;
     bool is_reading = false;
   };

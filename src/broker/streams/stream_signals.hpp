@@ -12,7 +12,7 @@
 
 namespace meshmq::broker {
 
-/// Unique in the cluster.
+/// Identifies a reader in the whole cluster.
 using ReaderId = std::uint64_t;
 
 /// How far a reader has come, and in which version of the history.
@@ -22,13 +22,13 @@ struct StreamPosition {
   StreamStamp tip{};  ///< the newest committed record at that moment
 };
 
-/// Asks for the next page. It holds the reader's whole state, so any owner can answer, and it may be
+/// Asks for the next page. A fetch holds the reader's whole state, so any owner can answer, and it may be
 /// repeated.
 struct StreamFetch {
   std::string filter{};
   StreamPosition position{};
-  PageSize room{};  ///< empty: it only confirms the last page
-  /// Set for an operator's query, which does not wait for new messages.
+  PageSize room{};  ///< a fetch without room only confirms the last page
+  /// The end of the range of an operator's query, which does not wait for new messages.
   std::optional<StreamTime> until{};
 };
 
@@ -58,7 +58,7 @@ struct StreamSignal {
   std::variant<StreamDetach, StreamFetch, StreamPage> what{};
 };
 
-/// Carries signals to workers in order. They may be lost.
+/// Carries signals to workers in order. Signals may be lost.
 class StreamPort {
  public:
   virtual ~StreamPort() = default;
@@ -67,7 +67,7 @@ class StreamPort {
   virtual void send(StreamSignal signal, Now now) = 0;
 };
 
-/// The payload of a control message. Its publisher is the lane.
+/// A signal is the payload of a control message whose publisher is the lane.
 std::string encode_stream_signal(const StreamSignal& signal, std::uint16_t sender, WallMillis now);
 std::optional<StreamSignal> decode_stream_signal(const mqtt::Message& message, WallMillis now);
 

@@ -9,7 +9,7 @@
 
 namespace meshmq::broker {
 
-/// Does nothing before the first stream is declared. Thread rule: one owner.
+/// This class does nothing before the first stream is declared. Thread rule: one owner.
 class Streams final : private StreamPort {
  public:
   Streams(World& world, Closing& closing, Authorizing& authorizing)
@@ -24,7 +24,7 @@ class Streams final : private StreamPort {
   StreamReaders& readers() { return readers_; }
   StreamQueries& queries() { return queries_; }
 
-  /// It is handled by the next work().
+  /// Queues a signal for the next work().
   void receive(StreamSignal signal) { inbox_.push_back(std::move(signal)); }
   void node_down(std::uint16_t node);
   void work(Now now);

@@ -14,9 +14,9 @@ namespace {
 
 /// Any node creates a lane that is missing for this long, in case the first choice does not.
 constexpr Duration stream_creation_wait = std::chrono::seconds(2);
-/// Within PeerCalls::answer_wait.
+/// The wait for a route must end within PeerCalls::answer_wait.
 constexpr Duration stream_route_wait = std::chrono::seconds(4);
-/// A worker that is shutting down does not answer.
+/// A read needs a deadline, because a worker that is shutting down does not respond.
 constexpr Duration stream_read_wait = std::chrono::seconds(6);
 constexpr Duration stream_trimmed_alarm_time = std::chrono::minutes(5);
 constexpr Duration stream_clock_tolerance = std::chrono::minutes(1);

@@ -24,15 +24,15 @@ class StreamControl final : public ControlPart {
   bool delays_start() const { return !started_ && !context_.config.streams.empty(); }
   StreamDeclarations& declarations() { return declarations_; }
   const broker::StreamCatalog& catalog() const { return *declarations_.catalog(); }
-  /// By name, for the streams whose lanes are on this node; up to a tick old.
+  /// The statistics of this node's streams by name, up to a tick old.
   std::map<std::string, broker::StreamStats> stats() const;
-  /// Their part of JournalStore::message_bytes().
+  /// The part of JournalStore::message_bytes() that belongs to streams.
   std::uint64_t stored_bytes() const { return stored_bytes_; }
 
-  // --- both end with ControlPorts::operation_done()
+  // --- operations, which end with ControlPorts::operation_done()
   /// Waits until this node routes messages to the stream.
   void await_route(OperationId operation, std::string name);
-  /// Works on any node.
+  /// Reads a page of a stream, whichever node serves the stream.
   void read(OperationId operation, broker::StreamQuery query, std::shared_ptr<broker::StreamExcerpt> excerpt);
 
   void handle(ToControlStreams& m, Now now);

@@ -28,11 +28,11 @@ class StreamDeclarations {
   std::map<std::string, std::string> reconcile(Now now);
 
   bool was_used() const { return table_.was_used(); }
-  /// The same pointer as long as no row changes.
+  /// The declared streams. The pointer changes only when a row does.
   const broker::StreamCatalogPtr& catalog() const;
   Result<broker::DeclaredStream> find(std::string_view name) const;
   bool is_configured(std::string_view name) const { return config_.streams.contains(name); }
-  /// Its stream was deleted. A lane whose declaration has not arrived yet is not obsolete.
+  /// Whether the lane's stream was deleted. A lane whose declaration has not arrived yet is not obsolete.
   bool is_obsolete(std::string_view lane) const;
 
  private:
@@ -46,7 +46,7 @@ class StreamDeclarations {
   LwwRows rows_;
   QueueTable table_;
   mutable broker::StreamCatalogPtr catalog_;
-  /// Each is written once, so that nodes with different files do not overwrite each other for ever.
+  /// A configured definition is written once, so that nodes with different files do not overwrite each other for ever.
   std::map<std::string, broker::StreamDefinition> applied_;
 };
 

@@ -35,7 +35,7 @@ export function unusedName(filter: string, streams: Stream[]): string {
 }
 
 export interface PastMessage extends StreamMessage {
-  /** By the path of a JSON field; the empty path is the whole payload. */
+  /** The payload's numbers, by the path of their JSON field; the empty path is the whole payload. */
   numbers: Map<string, number>;
 }
 

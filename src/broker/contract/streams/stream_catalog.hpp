@@ -14,7 +14,7 @@ namespace meshmq::broker {
 using StreamDefinition = QueueDefinition;
 
 StreamDefinition default_stream();
-/// As set_field(), with_fields() and fields_of(), for the fields of a stream.
+/// Set and list a stream's fields by name. Fields that only queues have are refused or omitted.
 Result<void> set_stream_field(StreamDefinition& stream, std::string_view field, std::string_view value);
 Result<StreamDefinition> with_stream_fields(StreamDefinition stream, const QueueFields& fields);
 QueueFields stream_fields_of(const StreamDefinition& stream);
@@ -23,7 +23,7 @@ struct DeclaredStream : StreamDefinition {
   std::string lane{};
 };
 
-/// Thread rule: immutable once it is shared.
+/// Finds a declared stream by name or lane. Thread rule: immutable once it is shared.
 class StreamCatalog {
  public:
   using ByName = std::map<std::string, DeclaredStream, std::less<>>;

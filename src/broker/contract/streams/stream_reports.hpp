@@ -22,7 +22,7 @@ struct StreamStats {
   std::uint64_t messages = 0;
   std::uint64_t bytes = 0;
   std::uint64_t readers = 0;
-  StreamTime first_ts = 0;  ///< 0: it is empty, or is being indexed
+  StreamTime first_ts = 0;  ///< 0 while the stream is empty or is being indexed
   StreamTime last_ts = 0;
   std::uint64_t trimmed = 0;    ///< messages dropped early for lack of space
   std::uint64_t skipped = 0;    ///< messages not appended for lack of space
@@ -46,7 +46,7 @@ struct StreamQuery {
 
 struct StreamExcerpt {
   std::vector<StreamMessage> messages{};
-  StreamTime next = 0;  ///< the `since` that continues it
+  StreamTime next = 0;  ///< the `since` of the next query
   bool has_more = true;
 };
 
