@@ -40,16 +40,25 @@ Result<broker::DeclaredQueue> QueueDeclarations::find_changeable(std::string_vie
   return queue;
 }
 
-Result<void> QueueDeclarations::create(const broker::QueueFields& fields, Now now) {
-  return broker::with_fields({}, fields).and_then([&](const auto& queue) { return declare(queue, now); });
+Result<broker::QueueDefinition> QueueDeclarations::check_create(const broker::QueueFields& fields) const {
+  return broker::with_fields({}, fields).and_then([&](const auto& queue) { return check_new(queue); });
 }
 
-Result<void> QueueDeclarations::update(std::string_view name, broker::QueueFields fields, Now now) {
+Result<broker::QueueDefinition> QueueDeclarations::check_update(std::string_view name,
+                                                                broker::QueueFields fields) const {
   if (const auto given = fields.extract("name"); given && given.mapped() != name)
     return fail(Errc::invalid_argument, "name: cannot be changed");
   return find_changeable(name).and_then([&](const broker::QueueDefinition& from) {
-    return broker::with_fields(from, fields).and_then([&](const auto& to) { return change(from, to, now); });
+    return broker::with_fields(from, fields).and_then([&](const auto& to) { return check_change(from, to); });
   });
+}
+
+Result<void> QueueDeclarations::create(const broker::QueueFields& fields, Now now) {
+  return store(check_create(fields), now);
+}
+
+Result<void> QueueDeclarations::update(std::string_view name, broker::QueueFields fields, Now now) {
+  return store(check_update(name, std::move(fields)), now);
 }
 
 Result<void> QueueDeclarations::remove(std::string_view name, Now now) {
@@ -58,12 +67,12 @@ Result<void> QueueDeclarations::remove(std::string_view name, Now now) {
   });
 }
 
-Result<void> QueueDeclarations::declare(const broker::QueueDefinition& queue, Now now) {
+Result<broker::QueueDefinition> QueueDeclarations::check_new(const broker::QueueDefinition& queue) const {
   if (find(queue.name))
     return fail(Errc::already_exists, fmt::format("queue '{}' already exists", queue.name));
   if (table_.size() >= config_.queues_max)
     return fail(Errc::limit_exceeded, fmt::format("mq.max_queue_count ({}) is reached", config_.queues_max));
-  return check_members(queue).map([&] { write(table_.declaration(queue), now); });
+  return check_members(queue).map([&] { return queue; });
 }
 
 Result<void> QueueDeclarations::check_members(const broker::QueueDefinition& queue) const {
@@ -77,16 +86,20 @@ Result<void> QueueDeclarations::check_members(const broker::QueueDefinition& que
   return {};
 }
 
-Result<void> QueueDeclarations::change(const broker::QueueDefinition& from, const broker::QueueDefinition& to,
-                                       Now now) {
+Result<broker::QueueDefinition> QueueDeclarations::check_change(const broker::QueueDefinition& from,
+                                                                const broker::QueueDefinition& to) const {
   if (to.filter != from.filter)
     return fail(Errc::invalid_argument,
                 fmt::format("topic_filter: cannot be changed from '{}'", from.filter));
-  if (to.dead_letter_overflow != from.dead_letter_overflow || to.clean_returns != from.clean_returns) {
-    if (auto supported = check_members(to); !supported) return supported;
-  }
-  if (to != from) write(table_.update(to), now);
-  return {};
+  if (to.dead_letter_overflow == from.dead_letter_overflow && to.clean_returns == from.clean_returns)
+    return to;
+  return check_members(to).map([&] { return to; });
+}
+
+Result<void> QueueDeclarations::store(const Result<broker::QueueDefinition>& checked, Now now) {
+  return checked.map([&](const broker::QueueDefinition& queue) {
+    if (const auto row = table_.row_for(queue)) write(*row, now);
+  });
 }
 
 void QueueDeclarations::write(const QueueTable::Row& row, Now now) {
@@ -102,7 +115,7 @@ std::map<std::string, std::string> QueueDeclarations::apply_configuration(Now no
       if (wanted != *current) problems[name] = "another node has changed its settings";
       continue;
     }
-    const Result<void> result = current ? change(*current, wanted, now) : declare(wanted, now);
+    const Result<void> result = store(current ? check_change(*current, wanted) : check_new(wanted), now);
     result ? (void)(applied_[name] = wanted) : (void)(problems[name] = result.error().message);
   }
   return problems;

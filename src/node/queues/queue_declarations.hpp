@@ -18,6 +18,10 @@ class QueueDeclarations {
  public:
   QueueDeclarations(const Config& config, SharedTables& tables, SharedWriter& writer);
 
+  /// Return the definition that create() or update() would store, or the reason for their refusal.
+  Result<broker::QueueDefinition> check_create(const broker::QueueFields& fields) const;
+  Result<broker::QueueDefinition> check_update(std::string_view name, broker::QueueFields fields) const;
+
   Result<void> create(const broker::QueueFields& fields, Now now);
   /// Fields that are not given keep their values.
   Result<void> update(std::string_view name, broker::QueueFields fields, Now now);
@@ -33,9 +37,11 @@ class QueueDeclarations {
 
  private:
   Result<broker::DeclaredQueue> find_changeable(std::string_view name) const;
-  Result<void> declare(const broker::QueueDefinition& queue, Now now);
-  Result<void> change(const broker::QueueDefinition& from, const broker::QueueDefinition& to, Now now);
+  Result<broker::QueueDefinition> check_new(const broker::QueueDefinition& queue) const;
+  Result<broker::QueueDefinition> check_change(const broker::QueueDefinition& from,
+                                               const broker::QueueDefinition& to) const;
   Result<void> check_members(const broker::QueueDefinition& queue) const;
+  Result<void> store(const Result<broker::QueueDefinition>& checked, Now now);
   void write(const QueueTable::Row& row, Now now);
 
   const Config& config_;

@@ -98,6 +98,12 @@ std::vector<QueueTable::Row> QueueTable::deletion(std::string_view name) const {
   return rows;
 }
 
+std::optional<QueueTable::Row> QueueTable::row_for(const broker::QueueDefinition& queue) const {
+  const broker::QueueDefinition* current = find(queue.name);
+  if (current == nullptr) return declaration(queue);
+  return *current == queue ? std::nullopt : std::optional(update(queue));
+}
+
 std::string QueueTable::id_of(std::string_view name) const {
   return find(name)->lane.substr(broker::queue_lane_prefix.size());
 }

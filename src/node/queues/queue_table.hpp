@@ -2,6 +2,7 @@
 // The replicated declarations of queues: docs/wire/queues-v1.md.
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -28,6 +29,8 @@ class QueueTable {
   Row declaration(const broker::QueueDefinition& queue) const;
   Row update(broker::QueueDefinition queue) const;
   std::vector<Row> deletion(std::string_view name) const;
+  /// The row that declares or updates the queue, unless the table has this definition already.
+  std::optional<Row> row_for(const broker::QueueDefinition& queue) const;
 
   const broker::DeclaredQueue* find(std::string_view name) const { return current_.find(name); }
   /// The same pointer as long as no row changes.

@@ -44,20 +44,29 @@ Result<broker::DeclaredStream> StreamDeclarations::find_changeable(std::string_v
               fmt::format("stream '{0}' is defined by the configuration keys stream.{0}.*", name));
 }
 
-Result<void> StreamDeclarations::create(const broker::QueueFields& fields, Now now) {
+Result<broker::StreamDefinition> StreamDeclarations::check_create(const broker::QueueFields& fields) const {
   return broker::with_stream_fields(broker::default_stream(), fields).and_then([&](const auto& stream) {
-    return declare(stream, now);
+    return check_new(stream);
   });
 }
 
-Result<void> StreamDeclarations::update(std::string_view name, broker::QueueFields fields, Now now) {
+Result<broker::StreamDefinition> StreamDeclarations::check_update(std::string_view name,
+                                                                  broker::QueueFields fields) const {
   if (const auto given = fields.extract("name"); given && given.mapped() != name)
     return fail(Errc::invalid_argument, "name: cannot be changed");
   return find_changeable(name).and_then([&](const broker::StreamDefinition& from) {
     return broker::with_stream_fields(from, fields).and_then([&](const auto& to) {
-      return change(from, to, now);
+      return check_change(from, to);
     });
   });
+}
+
+Result<void> StreamDeclarations::create(const broker::QueueFields& fields, Now now) {
+  return store(check_create(fields), now);
+}
+
+Result<void> StreamDeclarations::update(std::string_view name, broker::QueueFields fields, Now now) {
+  return store(check_update(name, std::move(fields)), now);
 }
 
 Result<void> StreamDeclarations::remove(std::string_view name, Now now) {
@@ -66,7 +75,7 @@ Result<void> StreamDeclarations::remove(std::string_view name, Now now) {
   });
 }
 
-Result<void> StreamDeclarations::declare(const broker::StreamDefinition& stream, Now now) {
+Result<broker::StreamDefinition> StreamDeclarations::check_new(const broker::StreamDefinition& stream) const {
   if (find(stream.name))
     return fail(Errc::already_exists, fmt::format("stream '{}' already exists", stream.name));
   if (table_.size() >= config_.streams_max)
@@ -78,17 +87,21 @@ Result<void> StreamDeclarations::declare(const broker::StreamDefinition& stream,
       return fail(Errc::unsupported,
                   fmt::format("{} is not known to support streams: upgrade or start it first", member));
   }
-  write(table_.declaration(stream), now);
-  return {};
+  return stream;
 }
 
-Result<void> StreamDeclarations::change(const broker::StreamDefinition& from,
-                                        const broker::StreamDefinition& to, Now now) {
+Result<broker::StreamDefinition> StreamDeclarations::check_change(const broker::StreamDefinition& from,
+                                                                  const broker::StreamDefinition& to) {
   if (to.filter != from.filter)
     return fail(Errc::invalid_argument,
                 fmt::format("topic_filter: cannot be changed from '{}'", from.filter));
-  if (to != from) write(table_.update(to), now);
-  return {};
+  return to;
+}
+
+Result<void> StreamDeclarations::store(const Result<broker::StreamDefinition>& checked, Now now) {
+  return checked.map([&](const broker::StreamDefinition& stream) {
+    if (const auto row = table_.row_for(stream)) write(*row, now);
+  });
 }
 
 void StreamDeclarations::write(const QueueTable::Row& row, Now now) {
@@ -102,7 +115,7 @@ std::map<std::string, std::string> StreamDeclarations::reconcile(Now now) {
     const Result<broker::DeclaredStream> current = find(name);
     Result<void> result;
     if (!current || applied_[name] != wanted) {
-      result = current ? change(*current, wanted, now) : declare(wanted, now);
+      result = store(current ? check_change(*current, wanted) : check_new(wanted), now);
       if (result) applied_[name] = wanted;
     } else if (wanted != *current) {
       result = fail(Errc::refused, "another node has changed its settings");

@@ -20,6 +20,10 @@ class StreamDeclarations {
  public:
   StreamDeclarations(const Config& config, SharedTables& tables, SharedWriter& writer);
 
+  /// Return the definition that create() or update() would store, or the reason for their refusal.
+  Result<broker::StreamDefinition> check_create(const broker::QueueFields& fields) const;
+  Result<broker::StreamDefinition> check_update(std::string_view name, broker::QueueFields fields) const;
+
   Result<void> create(const broker::QueueFields& fields, Now now);
   /// Fields that are not given keep their values.
   Result<void> update(std::string_view name, broker::QueueFields fields, Now now);
@@ -37,8 +41,10 @@ class StreamDeclarations {
 
  private:
   Result<broker::DeclaredStream> find_changeable(std::string_view name) const;
-  Result<void> declare(const broker::StreamDefinition& stream, Now now);
-  Result<void> change(const broker::StreamDefinition& from, const broker::StreamDefinition& to, Now now);
+  Result<broker::StreamDefinition> check_new(const broker::StreamDefinition& stream) const;
+  static Result<broker::StreamDefinition> check_change(const broker::StreamDefinition& from,
+                                                       const broker::StreamDefinition& to);
+  Result<void> store(const Result<broker::StreamDefinition>& checked, Now now);
   void write(const QueueTable::Row& row, Now now);
 
   const Config& config_;

@@ -118,6 +118,13 @@ class ImportPreview(SceneTest):
         kept = [f"Would keep in {kind} (2): moved, fixed" for kind in ("queues", "streams")]
         self.assertEqual(outcome("--dry-run", "--add-only"), (invalid, kept))
 
+    def test_a_preview_knows_that_no_more_queues_and_streams_fit(self):
+        self.node = self.scene.node(settings={"mq.max_queue_count": "1", "mq.max_stream_count": "1"}).start()
+        for kind in "queue", "stream":
+            self.node.ctl(f"{kind}s", "create", "first", "a")
+            path = self.file({f"{kind}s": [{"name": "second", "topic_filter": "b"}]})
+            self.assertIn(f"mq.max_{kind}_count", self.node.ctl("data", "import", path, "--dry-run", code=1).out)
+
     def test_clients_that_only_the_bootstrap_file_has_are_named(self):
         self.node = self.scene.node(settings=dynsec.settings(self.seed)).start()
         export = self.state()
