@@ -48,7 +48,7 @@ struct Broker::Parts {
   Receiving receiving{
       world,
       {connecting, authenticating, authorizing, publishing, acknowledging, subscribing, closing, throttling}};
-  Streams streams{world, closing, authorizing};
+  Streams streams{world, closing, authorizing, transfer.merger()};
 };
 
 Broker::Broker(const Config& config, WorkerIndex self, Output& output, const NodePorts& node, Logger log,

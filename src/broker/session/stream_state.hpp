@@ -16,7 +16,7 @@ struct StreamState {
   /// Older epochs are known only from their messages.
   static constexpr std::size_t stored_epochs_max = 16;
 
-  std::uint64_t revision = 0;  ///< changes when a merge inserts messages
+  std::uint64_t revision = 0;  ///< random for a new lane; changes when a merge inserts messages
   StreamTime reserved = 0;     ///< no message is later, so the next owner can append before it has read any
   /// A version vector: the lane has had all messages of each epoch up to this time.
   std::map<StreamEpoch, StreamTime> epochs{};

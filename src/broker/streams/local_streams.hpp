@@ -10,6 +10,8 @@
 
 namespace meshmq::broker {
 
+class SessionMerger;
+
 struct LocalStream {
   LocalStream(World& world, Session& lane, Now now) : log(world, lane, now) {}
 
@@ -24,7 +26,9 @@ struct LocalStream {
 /// Follows lanes as they come and go, and has each indexed, trimmed and committed. Thread rule: one owner.
 class LocalStreams final : public StreamAppender {
  public:
-  explicit LocalStreams(World& world) : world_(world) { world.delivery.set_stream_appender(*this); }
+  LocalStreams(World& world, const SessionMerger& merger) : world_(world), merger_(merger) {
+    world.delivery.set_stream_appender(*this);
+  }
 
   /// Called when a lane has more to read, or has left.
   std::function<void(const std::string& lane)> on_change;
@@ -38,6 +42,8 @@ class LocalStreams final : public StreamAppender {
   void append(Session& lane, Outgoing outgoing, Now now) override;
   /// Returns the stream if its lane is here and may be served. The pointer is valid during one call into the broker.
   LocalStream* find(const std::string& lane, Now now);
+  /// Whether another instance of the lane is being merged into it, page by page.
+  bool is_merging(std::string_view lane) const;
   /// Makes the next work() look at the lane.
   void wake(std::string_view lane);
 
@@ -59,6 +65,7 @@ class LocalStreams final : public StreamAppender {
   void for_each_lane(Visit&& visit) const;
 
   World& world_;
+  const SessionMerger& merger_;
   bool serving_ = false;
   std::uint64_t space_ = UINT64_MAX;
   std::map<std::string, LocalStream, std::less<>> streams_;  ///< by lane

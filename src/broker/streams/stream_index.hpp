@@ -35,26 +35,44 @@ class StreamIndex {
   /// The approximate size of the index on the heap.
   std::size_t memory() const;
   /// Returns the time that the message is given: the first unused one from `at.ts` on.
-  StreamTime insert(Location at, std::string_view topic, std::size_t bytes);
+  /// `origin` distinguishes it from a message with the same time in another instance of the stream.
+  StreamTime insert(Location at, std::string_view topic, std::size_t bytes, std::uint64_t origin = 0);
   /// front() and pop_front() require an index that is not empty.
   Location front() const;
   void pop_front();
   /// The first messages with `after` < ts <= `until`.
   Selection select(std::string_view filter, StreamTime after, StreamTime until, PageSize size) const;
+  /// Identifies the messages with `after` < ts <= `until`. The checksums of adjacent ranges add up.
+  std::uint64_t checksum(StreamTime after, StreamTime until) const;
 
  private:
   static constexpr std::size_t block_entries = 256;
   static constexpr unsigned hash_bits = 9;
+  static constexpr unsigned row_bits = 24;
 
   struct Entry {
     std::uint32_t offset;  ///< microseconds since the key of the block
-    std::uint32_t row_low;
+    std::uint32_t row_low : row_bits;
+    std::uint32_t source : 8;  ///< an index into Block::sources
     std::uint32_t hashes : 3 * hash_bits;
     std::uint32_t size_log2 : 5;
   };
-  struct Block {
+  /// The values that the entries of a block share, unless a merge has interleaved them.
+  struct Source {
     RowNumber row_high = 0;
+    std::uint64_t origin = 0;
+
+    friend bool operator==(const Source&, const Source&) = default;
+  };
+  struct Block {
+    std::vector<Source> sources{};
     std::vector<Entry> entries{};  ///< never empty
+    std::uint64_t checksum = 0;
+
+    RowNumber row_of(const Entry& entry) const { return sources[entry.source].row_high + entry.row_low; }
+    std::uint64_t checksum_of(StreamTime base, const Entry& entry) const;
+    bool is_full() const { return entries.size() == block_entries || sources.size() == block_entries; }
+    void insert(StreamTime base, std::vector<Entry>::iterator at, Entry entry, Source source);
   };
   using Blocks = std::map<StreamTime, Block>;
   struct Signature {
@@ -63,7 +81,7 @@ class StreamIndex {
   };
 
   Signature signature_of(std::string_view filter) const;
-  bool try_insert(Location at, Entry entry);
+  bool try_insert(StreamTime ts, Entry entry, Source source);
   void split(Blocks::iterator block, std::vector<Entry>::iterator from);
 
   std::size_t fixed_bytes_;  ///< the prefix that all topics share

@@ -33,6 +33,21 @@ TEST(StreamIndex, AgreesWithAMapForAnyOrderOfTimesAndRows) {
   EXPECT_TRUE(model.empty());
 }
 
+TEST(StreamIndex, AChecksumDependsOnlyOnTheTimesAndOriginsInItsRange) {
+  constexpr StreamTime count = 2003;
+  StreamIndex in_order("#"), shuffled("#");
+  for (StreamTime i = 1; i < count; ++i) {
+    in_order.insert({i, i}, "t", 1, i);
+    if (i % 4 == 0) in_order.pop_front();
+    const StreamTime ts = i * 77 % count;
+    shuffled.insert({ts, i << 20}, "t", 1, ts == 1900 ? 0 : ts);
+  }
+  for (const StreamTime middle : {500U, 513U, 1200U})
+    EXPECT_EQ(in_order.checksum(0, 1899), shuffled.checksum(500, middle) + shuffled.checksum(middle, 1899));
+  EXPECT_NE(in_order.checksum(0, 1899), shuffled.checksum(499, 1899));
+  EXPECT_NE(in_order.checksum(0, 1900), shuffled.checksum(500, 1900));
+}
+
 TEST(StreamIndex, ANarrowFilterSelectsFewRowsInBoundedSteps) {
   constexpr std::size_t count = 40'000;
   StreamIndex index("devices/#");

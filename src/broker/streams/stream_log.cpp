@@ -28,6 +28,10 @@ StreamLog::StreamLog(World& world, Session& lane, Now now)
       epoch_(world.random.next() | 1),
       index_(filter_of_stream_lane(lane)) {
   state_.current = epoch_;
+  if (state_.revision == 0) {
+    state_.revision = epoch_;
+    world.journal.change_head(lane);
+  }
   const std::size_t rows = lane.queue ? lane.queue->size() : 0;
   clock_ = std::max(state_.reserved + rows, stream_time(now.wall));
   recovered_ = {epoch_ - 1, clock_ - rows};
@@ -105,8 +109,9 @@ void StreamLog::merge(Outgoing record, StreamStamp stamp) {
 
 void StreamLog::add_to_index(const mqtt::Message& record, StreamStamp stamp, RowNumber row) {
   Indexed& last = indexed_[stamp.epoch];
+  const StreamTime ts = std::max(stamp.ts, last.assigned + 1);
   last = {stamp.ts,
-          index_.insert({std::max(stamp.ts, last.assigned + 1), row}, record.topic(), record.footprint())};
+          index_.insert({ts, row}, record.topic(), record.footprint(), stamp.epoch + (ts - stamp.ts))};
   StreamTime& known = state_.epochs[stamp.epoch];
   known = std::max(known, stamp.ts);
   if (stamp.ts > tip_.ts) tip_ = stamp;
@@ -191,10 +196,17 @@ void StreamLog::index_rows(const std::vector<StoredMessage>& rows) {
 
 // ---------------------------------------------------------------- reading
 
-bool StreamLog::continues(const StreamPosition& position) const {
+bool StreamLog::descends_from(const StreamPosition& position) const {
   const auto known = state_.epochs.find(position.tip.epoch);
   return position.revision == state_.revision &&
          position.tip.ts <= (known == state_.epochs.end() ? 0 : known->second);
+}
+
+bool StreamLog::continues(const StreamPosition& position) const {
+  if (descends_from(position) || position.after == position.start) return true;
+  // A reader from `latest` that has seen only an empty lane would get the whole history.
+  if (position.after == 0 || position.after > newest_) return false;
+  return index_.checksum(position.checked_from(), position.after) == position.checksum;
 }
 
 void StreamLog::set_caching(bool on) {

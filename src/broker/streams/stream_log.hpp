@@ -43,7 +43,9 @@ class StreamLog {
   const StreamIndex& index() const { return index_; }
   /// The position after the newest message, committed or not.
   StreamPosition end() const { return {newest_, state_.revision, tip_}; }
-  /// Whether this history has all that the reader's had, and nothing else before its position.
+  /// Whether this history has only been appended to and trimmed since the position was taken.
+  bool descends_from(const StreamPosition& position) const;
+  /// Whether a reader can go on from its position without a gap or repeat, even if a merge has intervened.
   bool continues(const StreamPosition& position) const;
   StreamTime trimmed_until() const { return trimmed_until_; }
   void count_overtaken() { ++totals_.overtaken; }

@@ -131,7 +131,9 @@ void StreamServer::serve(Reader& reader, Now now) {
   if (reader.answered_at || reader.is_reading) return;
   LocalStream* stream = streams_.find(reader.lane, now);
   if (stream == nullptr) return dismiss(reader, Status::not_here, now);
-  if (!stream->committed || !stream->log.continues(*stream->committed)) return;
+  if (!stream->committed || !stream->log.descends_from(*stream->committed)) return;
+  // Half a merge would look like a gap. The reader's next heartbeat tries again.
+  if (streams_.is_merging(reader.lane)) return;
   if (reader.sequence == 0) return attach(reader, *stream, now);
   if (!stream->log.continues(reader.fetch.position)) return dismiss(reader, Status::diverged, now);
   if (reader.fetch.room.messages == 0) return;
@@ -147,6 +149,8 @@ void StreamServer::attach(Reader& reader, const LocalStream& stream, Now now) {
   const StreamTime wanted = reader.fetch.position.after;
   position.after =
       wanted == stream_end ? reader.end_at_arrival : std::max(wanted, stream.log.trimmed_until());
+  position.start = wanted;
+  position.checksum = stream.log.index().checksum(position.checked_from(), position.after);
   answer(reader, {Status::more, position}, now);
 }
 
@@ -156,6 +160,9 @@ void StreamServer::select_page(Reader& reader, LocalStream& stream, Now now) {
   const auto selection = stream.log.index().select(fetch.filter, fetch.position.after, until, fetch.room);
   StreamPage page{selection.reached < until ? Status::more : Status::at_end, *stream.committed};
   page.position.after = selection.reached;
+  page.position.start = fetch.position.start;
+  page.position.checksum =
+      fetch.position.checksum + stream.log.index().checksum(fetch.position.after, selection.reached);
   std::vector<RowNumber> rows;
   for (const auto& [ts, row] : selection.found) {
     page.records.push_back({ts, stream.log.cached(ts)});

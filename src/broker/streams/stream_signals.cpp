@@ -9,12 +9,13 @@ namespace {
 enum class StreamSignalKind : std::uint8_t { detach = 0, fetch = 1, page = 2 };
 
 void write_stream_position(ByteWriter& w, const StreamPosition& position) {
-  for (const std::uint64_t field : {position.after, position.revision, position.tip.epoch, position.tip.ts})
+  for (const std::uint64_t field : {position.after, position.revision, position.tip.epoch, position.tip.ts,
+                                    position.start, position.checksum})
     w.u64(field);
 }
 
 StreamPosition read_stream_position(ByteReader& r) {
-  return {r.u64(), r.u64(), {r.u64(), r.u64()}};
+  return {r.u64(), r.u64(), {r.u64(), r.u64()}, r.u64(), r.u64()};
 }
 
 void write_stream_body(std::string& out, const StreamDetach&) {

@@ -19,7 +19,12 @@ using ReaderId = std::uint64_t;
 struct StreamPosition {
   StreamTime after = 0;
   std::uint64_t revision = 0;
-  StreamStamp tip{};  ///< the newest committed record at that moment
+  StreamStamp tip{};           ///< the newest committed record at that moment
+  StreamTime start = 0;        ///< the `after` that the reader asked for; `stream_end` stands for `latest`
+  std::uint64_t checksum = 0;  ///< of all records after checked_from(), up to `after`
+
+  /// The clocks of two instances differ, so a reader from `latest` may be owed a merged record of any time.
+  StreamTime checked_from() const { return start == stream_end ? 0 : start; }
 };
 
 /// Asks for the next page. A fetch holds the reader's whole state, so any owner can answer, and it may be

@@ -270,6 +270,54 @@ TEST_F(DeclaredStreams, AMergeInterleavesByTimeAndDisconnectsReaders) {
   EXPECT_EQ(got(reads()), "abcd");
 }
 
+TEST_F(DeclaredStreams, AMergeKeepsTheReadersThatItOwesNothingEarlier) {
+  fill("a");
+  const auto common = disk;
+  restart(10'000);
+  fill("b");
+  h->now.wall += 20'000;
+  fill("d");
+  const std::string other_side = exported();
+  disk = common;
+  restart(20'000);
+  fill("c");
+  TestClient& recent = reads("$stream/log@-1s");
+  TestClient& live = reads("$stream/log");
+  ASSERT_TRUE(h->broker.transfer().import(other_side, h->now, true));
+  settle();
+  EXPECT_EQ(got(recent), "cd");
+  EXPECT_EQ(got(live), "<83>");
+}
+
+TEST_F(DeclaredStreams, ReadersFollowTheirHistoryIntoAnEmptyLane) {
+  fill("a");
+  TestClient& all = reads();
+  TestClient& live = reads("$stream/log");
+  fill("b");
+  const std::string history = exported();
+  h->broker.transfer().end_leaving(lane);
+  h->broker.lanes().open(lane, h->now);
+  ASSERT_TRUE(h->broker.transfer().import(history, h->now));
+  h->broker.transfer().arrival_over(lane, h->now);
+  fill("c");
+  EXPECT_EQ(got(all), "abc");
+  EXPECT_EQ(got(live), "bc");
+}
+
+TEST_F(DeclaredStreams, ALiveReaderOfAnEmptyLaneIsNotSentAMergedHistory) {
+  const auto empty = disk;
+  fill("a");
+  const std::string history = exported();
+  disk = empty;
+  restart();
+  TestClient& all = reads();
+  TestClient& live = reads("$stream/log");
+  ASSERT_TRUE(h->broker.transfer().import(history, h->now));
+  settle();
+  EXPECT_EQ(got(all), "a");
+  EXPECT_EQ(got(live), "<83>");
+}
+
 TEST_F(DeclaredStreams, APromotedReplicaKeepsItsQos0WhenItMeetsItsOriginal) {
   fill("a");
   const auto original = disk;

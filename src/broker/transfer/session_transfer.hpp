@@ -123,6 +123,7 @@ class SessionTransfer final : public Diversion {
   bool load_for_merge(std::string_view client_id, BacklogId backlog, bool newer);
   /// After a session has arrived: merges the next page of its long queue. False: call again after page_in().
   bool continue_merge(std::string_view client_id, Now now) { return merger_.continue_merge(client_id, now); }
+  const SessionMerger& merger() const { return merger_; }
   /// Starts to stream the queue if it is long, and closes the client's connection. True: it is being
   /// streamed.
   bool begin_stream(std::string_view client_id, Departure departure, Now now,

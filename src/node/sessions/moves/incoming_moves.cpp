@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/contract/queues/lane_name.hpp"
 #include "node/sessions/directory/session_directory.hpp"
 #include "node/sessions/moves/arrivals.hpp"
 #include "node/sessions/moves/merges.hpp"
@@ -19,6 +20,13 @@ constexpr RowStamp unknown_row{UINT64_MAX, UINT64_MAX};
 RowStamp stamp_after_handover(RowStamp row) {
   const RowStamp promoted{row.time, row.writer + 1};
   return is_promoted(promoted) ? promoted : RowStamp{row.time + 1, row.writer};
+}
+
+/// The session with the greater stamp absorbs the other. Of two lanes of a stream that should be the one that
+/// was created first, which has the history and the readers. The result is below the stamp of any claim.
+RowStamp stamp_of_new_stream_lane(RowStamp claim) {
+  constexpr std::uint64_t milliseconds_max = (std::uint64_t{1} << 48) - 1;
+  return {milliseconds_max - (claim.time >> 16), claim.writer};
 }
 
 }  // namespace
@@ -309,7 +317,8 @@ void IncomingMoves::handle(const SessionRegistered& m, Now now) {
   const auto it = claims_.find(m.client_id);
   const Claimant claimant{m.worker, m.token};
   const bool granted = it != claims_.end() && claimants_.contains(claimant);
-  const RowStamp stamp = granted ? it->second.stamp : context_.ports.next_stamp(now);
+  RowStamp stamp = granted ? it->second.stamp : context_.ports.next_stamp(now);
+  if (broker::is_stream_lane(m.client_id)) stamp = stamp_of_new_stream_lane(stamp);
   context_.directory.register_session(m.client_id, stamp, m.clean_start);
   if (granted) remove_claimant(it, claimant, now);
 }
