@@ -34,6 +34,8 @@ class StreamSubscriptions {
   /// Appends the ACL subjects of all readers of the connection.
   virtual void add_acl_subjects(const Channel& channel, std::vector<TopicUse>& to) = 0;
 
+  /// Must precede each subscription that a client requests, in case it names a deleted stream.
+  virtual void note_request(Session& session, std::string_view subscription) = 0;
   /// Adds a reader for a subscription whose acl_subjects() were allowed. Unless the reader is refused, confirm() must follow.
   virtual Outcome subscribe(Channel& channel, std::string_view subscription, SubscriptionOptions options,
                             mqtt::UserProperties properties) = 0;

@@ -288,6 +288,7 @@ void StreamReaders::node_down(std::uint16_t node) {
 
 void StreamReaders::tick(Now now) {
   now_ = now;
+  waiting_.tick(now);
   for (auto it = readers_.begin(); it != readers_.end();) {
     Reader& reader = it++->second;
     Channel* channel = channel_of(reader);

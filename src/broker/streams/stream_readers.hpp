@@ -8,6 +8,7 @@
 
 #include "broker/streams/reader_rights.hpp"
 #include "broker/streams/stream_fetcher.hpp"
+#include "broker/streams/waiting_readers.hpp"
 
 namespace meshmq::broker {
 
@@ -29,6 +30,9 @@ class StreamReaders final : public StreamSubscriptions {
   std::optional<std::vector<std::string>> acl_subjects(Session& session,
                                                        std::string_view subscription) override;
   void add_acl_subjects(const Channel& channel, std::vector<TopicUse>& to) override;
+  void note_request(Session& session, std::string_view subscription) override {
+    waiting_.note(session, subscription);
+  }
   Outcome subscribe(Channel& channel, std::string_view subscription, SubscriptionOptions options,
                     mqtt::UserProperties properties) override;
   bool awaits_stream(ReaderId id, std::function<void(Now)> retry) override;
@@ -84,6 +88,7 @@ class StreamReaders final : public StreamSubscriptions {
   Closing& closing_;
   Authorizing& authorizing_;
   StreamPort& port_;
+  WaitingReaders waiting_{world_, closing_};
   Now now_;  ///< the time of the last iteration of the event loop
   bool low_memory_ = false;
   std::map<ReaderId, Reader> readers_;

@@ -13,6 +13,7 @@ StreamDeclarations::StreamDeclarations(const Config& config, SharedTables& table
   tables.add(SharedTable::streams, rows_);
   rows_.on_change = [this](std::string_view id, std::string_view value) {
     table_.apply(id, value);
+    used_names_.emplace(id.substr(0, id.find('/')));
     catalog_ = nullptr;
   };
 }
@@ -24,6 +25,7 @@ const broker::StreamCatalogPtr& StreamDeclarations::catalog() const {
     if (!row.holds_dead_letters)
       made->add({row, broker::stream_lane(row.lane.substr(broker::queue_lane_prefix.size()))});
   }
+  for (const std::string& name : used_names_) made->add_used_name(name);
   return catalog_ = std::move(made);
 }
 

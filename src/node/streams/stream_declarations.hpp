@@ -2,6 +2,7 @@
 // Creates, changes and deletes streams, for operators and for the configuration.
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "broker/contract/streams/stream_catalog.hpp"
@@ -51,6 +52,7 @@ class StreamDeclarations {
   SharedWriter& writer_;
   LwwRows rows_;
   QueueTable table_;
+  std::set<std::string> used_names_;  ///< includes the names of deleted streams
   mutable broker::StreamCatalogPtr catalog_;
   /// A configured definition is written once, so that nodes with different files do not overwrite each other for ever.
   std::map<std::string, broker::StreamDefinition> applied_;

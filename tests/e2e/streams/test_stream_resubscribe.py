@@ -26,6 +26,25 @@ class Resubscribing(SceneTest):
         client.subscribe("$stream/log@earliest", qos=1)
         self.assertEqual(client.receive_payloads(3), numbered(3))
 
+    def test_a_reader_that_returns_before_its_deleted_stream_is_told_to_reconnect(self):
+        first, second = self.scene.cluster(2)
+        earlier = reader(second, "$stream/log")
+        first.ctl("streams", "create", "log", "log/#")
+        client = reader(second)
+        first.ctl("streams", "delete", "log")
+        self.assertEqual(client.wait_closed(), 0x83)
+        client, gave_up = reader(second), reader(second)
+        persistent = reader(second, "$stream/log", "persistent", version=4, clean=False)
+        gave_up.unsubscribe("$stream/log@earliest")
+        earlier.subscribe("$stream/log")
+        first.ctl("streams", "create", "log", "log/#")
+        first.client().publish("log/a", "new", qos=1)
+        self.assertEqual(client.wait_closed(), 0x83)
+        self.assertEqual(reader(second).receive_payloads(1), ["new"])
+        gave_up.publish("$stream/log", "plain", qos=1)
+        for ordinary in earlier, persistent:
+            self.assertEqual(ordinary.receive_payloads(1), ["plain"])
+
 
 if __name__ == "__main__":
     main()

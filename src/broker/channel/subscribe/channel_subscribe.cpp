@@ -310,6 +310,7 @@ ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wa
                                   std::uint32_t subscription_id, SubscribeToken token, Pending& pending,
                                   std::vector<SubscribeFilter>& filters) {
   const std::string_view earlier_text = std::exchange(pending.text, {});
+  if (world_.streams && pending.packet_id) world_.stream_readers->note_request(session, wanted.filter);
   const ReasonCode code =
       names_stream(session, wanted.filter) ? read_stream(session, wanted, subscription_id, pending)
       : topic::is_shared(wanted.filter)    ? join(session, wanted, subscription_id, pending, filters)

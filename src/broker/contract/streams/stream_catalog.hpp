@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -32,8 +33,12 @@ class StreamCatalog {
   const ByName& all() const { return by_name_; }
   const DeclaredStream* find(std::string_view name) const;
   const DeclaredStream* of_lane(std::string_view lane) const;
+  /// Records a name that a stream has, or has had.
+  void add_used_name(const std::string& name) { used_names_.insert(name); }
+  bool is_deleted(std::string_view name) const { return used_names_.contains(name) && find(name) == nullptr; }
 
  private:
+  std::set<std::string, std::less<>> used_names_;
   ByName by_name_;
   std::map<std::string, std::string, std::less<>> names_;  ///< by lane
 };
