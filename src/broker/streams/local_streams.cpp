@@ -47,7 +47,7 @@ void LocalStreams::wake(std::string_view lane) {
 }
 
 void LocalStreams::append(Session& lane, Outgoing outgoing, Now now) {
-  open(lane, now).log.append(std::move(outgoing), space_, now);
+  open(lane, now).log.append(std::move(outgoing), may_append_ ? space_ : 0, now);
   wake(lane.client_id);
 }
 

@@ -36,8 +36,11 @@ class LocalStreams final : public StreamAppender {
 
   /// A node does not serve streams while restored lanes may yet be discarded in favor of their replicas.
   void set_serving(bool serving) { serving_ = serving; }
-  /// Limits each stream, in addition to its own settings.
-  void set_space(std::uint64_t bytes) { space_ = bytes; }
+  /// Limits each stream, in addition to its own settings. Without `may_append`, new messages are skipped.
+  void set_space(std::uint64_t bytes, bool may_append = true) {
+    space_ = bytes;
+    may_append_ = may_append;
+  }
 
   void append(Session& lane, Outgoing outgoing, Now now) override;
   /// Returns the stream if its lane is here and may be served. The pointer is valid during one call into the broker.
@@ -67,6 +70,7 @@ class LocalStreams final : public StreamAppender {
   World& world_;
   const SessionMerger& merger_;
   bool serving_ = false;
+  bool may_append_ = true;
   std::uint64_t space_ = UINT64_MAX;
   std::map<std::string, LocalStream, std::less<>> streams_;  ///< by lane
   std::set<std::string, std::less<>> due_;

@@ -16,7 +16,8 @@ struct StreamsChanged {
   bool serving = false;  ///< see broker::LocalStreams::set_serving()
 };
 struct StreamSpaceChanged {
-  std::uint64_t bytes = 0;  ///< for each stream
+  std::uint64_t bytes = UINT64_MAX;  ///< the limit for each stream
+  bool may_append = true;
 };
 struct OpenStreamLane {
   std::string lane;

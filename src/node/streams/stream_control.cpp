@@ -37,7 +37,7 @@ void StreamControl::tell_all(StreamCommand command) {
 
 void StreamControl::write_rows(Now now) {
   if (!declarations_.was_used()) return;
-  divide_space();
+  divide_space(now);
   if (told_.catalog == declarations_.catalog() && told_.serving == context_.is_ready()) return;
   told_ = {declarations_.catalog(), context_.is_ready()};
   tell_all({told_});
@@ -159,22 +159,37 @@ void StreamControl::advance_start(Now now) {
 /// and so cause further trimming.
 void StreamControl::handle(const JournalChanges& m, Now) {
   if (m.batch->stream_bytes.empty() && sizes_.empty()) return;
+  // A stream that arrives during a shortage must not be trimmed as if it were growth.
+  if (sizes_[m.worker].size() != m.batch->stream_bytes.size()) disks_.clear();
   for (const std::uint64_t bytes : std::exchange(sizes_[m.worker], m.batch->stream_bytes))
     stored_bytes_ -= bytes;
   for (const std::uint64_t bytes : m.batch->stream_bytes) stored_bytes_ += bytes;
   if (m.batch->stream_bytes.empty()) sizes_.erase(m.worker);
+  context_.store_limit.set_stream_bytes(stored_bytes_);
 }
 
-void StreamControl::divide_space() {
-  std::uint64_t space = UINT64_MAX;
-  if (const auto room = sizes_.empty() ? std::nullopt : context_.store_limit.room_for_streams()) {
+void StreamControl::divide_space(Now now) {
+  StreamSpaceChanged space;
+  if (!sizes_.empty()) {
+    space.bytes = context_.store_limit.store_allowance_for_streams();
+    const auto usages = context_.store_limit.stream_disks();
+    std::erase_if(disks_, [&](const auto& item) { return !usages.contains(item.first); });
+    for (const auto& [node, usage] : usages) {
+      space.bytes = std::min(space.bytes, disks_[node].update(usage, now.mono));
+      if (usage.free.bytes < DiskAllowance::append_free_min) space.may_append = false;
+    }
+  }
+  if (space.bytes != UINT64_MAX) {
     std::vector<std::uint64_t> all;
     for (const auto& [worker, sizes] : sizes_) all.insert(all.end(), sizes.begin(), sizes.end());
-    space = space_per_stream(std::move(all), *room);
+    space.bytes = space_per_stream(std::move(all), static_cast<std::int64_t>(space.bytes - stored_bytes_));
   }
-  if (std::max(space, space_) - std::min(space, space_) <= space / 32) return;
+  // Small changes are not worth a message, but the deficit of a disk can be a small part of a large stream.
+  const std::uint64_t change = std::max(space.bytes, space_.bytes) - std::min(space.bytes, space_.bytes);
+  if (space.may_append == space_.may_append && change <= std::min(space.bytes / 32, FreeSpace::megabyte))
+    return;
   space_ = space;
-  tell_all({StreamSpaceChanged{space}});
+  tell_all({space});
 }
 
 // ---------------------------------------------------------------- alarms

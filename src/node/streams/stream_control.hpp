@@ -7,6 +7,7 @@
 
 #include "node/contract/control_part.hpp"
 #include "node/integration/integration_context.hpp"
+#include "node/streams/disk_allowance.hpp"
 #include "node/streams/messages.hpp"
 #include "node/streams/stream_declarations.hpp"
 
@@ -57,7 +58,7 @@ class StreamControl final : public ControlPart {
   bool is_first_choice_for(const std::string& lane) const;
   void discard_obsolete_lanes();
   void advance_start(Now now);
-  void divide_space();
+  void divide_space(Now now);
   void set_alarms(const std::map<std::string, std::string>& conflicts, Now now);
 
   const IntegrationContext context_;
@@ -72,7 +73,8 @@ class StreamControl final : public ControlPart {
 
   std::map<WorkerIndex, std::vector<std::uint64_t>> sizes_;  ///< as of each worker's last journal batch
   std::uint64_t stored_bytes_ = 0;
-  std::uint64_t space_ = UINT64_MAX;
+  std::map<std::string, DiskAllowance> disks_;     ///< by node
+  StreamSpaceChanged space_;                       ///< as the workers know it
   std::map<std::string, TimePoint> shortened_at_;  ///< by lane
   std::map<std::string, std::string> alarms_;
 };

@@ -18,7 +18,7 @@ void WorkerStreams::apply(const StreamsChanged& m, Now now) {
 }
 
 void WorkerStreams::apply(const StreamSpaceChanged& m, Now) {
-  worker_.broker.streams().local().set_space(m.bytes);
+  worker_.broker.streams().local().set_space(m.bytes, m.may_append);
 }
 
 void WorkerStreams::apply(const OpenStreamLane& m, Now now) {

@@ -26,8 +26,7 @@ struct FreeSpace {
   bool has_room_for_page(std::uint64_t page, std::uint64_t backlog) const {
     return bytes >= std::min(needed_for(backlog + page) / 2 * 3 + 4 * page, plenty / 8 * 7);
   }
-  /// The size of all backlogs at which streams are trimmed, well before needed_for() is reached. It depends
-  /// on the free space alone, which trimming raises only after a compaction.
+  /// The size of all backlogs at which streams stop growing, well before needed_for() is reached.
   std::uint64_t backlog_max_with_streams() const {
     const std::uint64_t usable = (bytes - std::min(bytes, 32 * megabyte)) / 3 * 2;
     if (usable >= needed_max) return UINT64_MAX;

@@ -53,7 +53,7 @@ StoreLimit::Pressure StoreLimit::pressure() const {
   };
   for (const auto& [node, space] : space_.of_peers()) {
     // Nothing is evicted for the sake of a replica, so the surplus counts.
-    Pressure there = disk_pressure(node, space, journal_.message_bytes() - journal_.repeated_bytes());
+    Pressure there = disk_pressure(node, space, backlog_without_streams());
     if (there.level != Level::room && std::ranges::count(replica_nodes(), node) != 0)
       consider(std::move(there));
   }
@@ -74,18 +74,32 @@ bool StoreLimit::admits_page(std::size_t bytes) {
   return !refuses_pages_;
 }
 
-std::optional<std::int64_t> StoreLimit::room_for_streams() const {
-  std::uint64_t limit = own_space().backlog_max_with_streams();
-  // SurplusLimit evicts at half of the free space, and at 90 % of node.session_store_max.
-  if (surplus_.has_surplus()) limit = std::min(limit, journal_.disk().free_bytes() / 3);
-  if (config_.session_store_max != 0)
-    limit = std::min<std::uint64_t>(limit, config_.session_store_max / 10 * 8);
+std::uint64_t StoreLimit::backlog_without_streams() const {
+  const std::uint64_t all = journal_.message_bytes() - journal_.repeated_bytes();
+  return all - std::min(all, stream_bytes_);
+}
+
+std::map<std::string, DiskAllowance::Usage> StoreLimit::stream_disks() const {
+  const DiskWatch& own = journal_.disk();
+  const std::uint64_t others = backlog_without_streams();
+  std::map<std::string, DiskAllowance::Usage> disks;
+  disks[config_.name] = {{own.free_bytes(), own.has_reserve()},
+                         stream_bytes_,
+                         others,
+                         surplus_.has_surplus(),
+                         !own.trouble().empty()};
   for (const auto& [node, space] : space_.of_peers()) {
-    const std::uint64_t there = space.backlog_max_with_streams();
-    if (there < limit && std::ranges::count(replica_nodes(), node) != 0) limit = there;
+    if (space.backlog_max_with_streams() != UINT64_MAX && std::ranges::count(replica_nodes(), node) != 0)
+      disks[node] = {space, stream_bytes_, others};
   }
-  if (limit == UINT64_MAX) return std::nullopt;
-  return static_cast<std::int64_t>(limit) - static_cast<std::int64_t>(journal_.message_bytes());
+  return disks;
+}
+
+std::uint64_t StoreLimit::store_allowance_for_streams() const {
+  if (config_.session_store_max == 0) return UINT64_MAX;
+  // SurplusLimit evicts at 90 %.
+  const std::uint64_t limit = config_.session_store_max / 10 * 8 + stream_bytes_;
+  return limit - std::min<std::uint64_t>(limit, journal_.message_bytes());
 }
 
 void StoreLimit::write_rows(Now now) {

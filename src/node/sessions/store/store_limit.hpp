@@ -9,6 +9,7 @@
 #include "node/sessions/store/journal_store.hpp"
 #include "node/sessions/store/space_reports.hpp"
 #include "node/sessions/store/surplus_limit.hpp"
+#include "node/streams/disk_allowance.hpp"
 
 namespace meshmq::node {
 
@@ -32,9 +33,12 @@ class StoreLimit final : public ControlPart {
   std::uint64_t refused_pages() const { return refused_pages_; }
   /// Whether the cluster has a stream.
   void set_has_streams(bool any) { has_streams_ = any; }
-  /// How much this node's streams may grow or, if negative, must shrink, so that they cause no refusal and no
-  /// eviction. Nothing: there is no limit.
-  std::optional<std::int64_t> room_for_streams() const;
+  /// The part of the journal's messages that belongs to streams.
+  void set_stream_bytes(std::uint64_t bytes) { stream_bytes_ = bytes; }
+  /// The disks that can limit this node's streams, by node: its own, and those of replicas that are short.
+  std::map<std::string, DiskAllowance::Usage> stream_disks() const;
+  /// The bytes that node.session_store_max leaves for streams, or UINT64_MAX for no limit.
+  std::uint64_t store_allowance_for_streams() const;
   void handle(LongQueuesListed& m, Now now);
   FrameOwner frames() const override { return FrameOwner::store_limit; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
@@ -53,6 +57,7 @@ class StoreLimit final : public ControlPart {
   };
 
   FreeSpace own_space() const;
+  std::uint64_t backlog_without_streams() const;
   Pressure disk_pressure(const std::string& node, FreeSpace space, std::uint64_t backlog) const;
   Pressure pressure() const;
   std::string alarm_text() const;
@@ -72,6 +77,7 @@ class StoreLimit final : public ControlPart {
   bool drops_qos0_ = false;   ///< as the workers know it
   bool any_refused_ = false;  ///< on behalf of any node
   bool has_streams_ = false;
+  std::uint64_t stream_bytes_ = 0;
   TimePoint next_look_{};
   std::uint64_t refused_pages_ = 0;
   bool refuses_pages_ = false;
