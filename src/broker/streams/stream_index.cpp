@@ -36,6 +36,11 @@ std::uint64_t StreamIndex::Block::checksum_of(StreamTime base, const Entry& entr
   return hash_mix(base + entry.offset, sources[entry.source].origin);
 }
 
+bool StreamIndex::Block::has_room_for(Source source) const {
+  return entries.size() < block_entries &&
+         (sources.size() < 1U << source_bits || std::ranges::count(sources, source) != 0);
+}
+
 void StreamIndex::Block::insert(StreamTime base, std::vector<Entry>::iterator at, Entry entry,
                                 Source source) {
   const auto known = std::ranges::find(sources, source);
@@ -60,11 +65,13 @@ bool StreamIndex::try_insert(StreamTime ts, Entry entry, Source source) {
     --it;
     std::vector<Entry>& entries = it->second.entries;
     const StreamTime offset = ts - it->first;
-    const auto later = entries.back().offset < offset
-                           ? entries.end()
-                           : std::ranges::lower_bound(entries, offset, {}, &Entry::offset);
+    const auto later =
+        entries.back().offset < offset
+            ? entries.end()
+            : std::ranges::lower_bound(entries, offset, {},
+                                       [](const Entry& one) -> StreamTime { return one.offset; });
     if (later != entries.end() && later->offset == offset) return false;
-    if (offset <= UINT32_MAX && !it->second.is_full()) {
+    if (offset >> offset_bits == 0 && it->second.has_room_for(source)) {
       entry.offset = static_cast<std::uint32_t>(offset);
       it->second.insert(it->first, later, entry, source);
       return true;

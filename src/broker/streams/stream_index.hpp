@@ -12,7 +12,7 @@
 
 namespace meshmq::broker {
 
-/// The index has twelve bytes per message, in the order of time. A topic is reduced to three short hashes: of the first two
+/// The index has ten bytes per message, in the order of time. A topic is reduced to three short hashes: of the first two
 /// levels that vary within the stream, and of the rest. Thread rule: one owner.
 class StreamIndex {
  public:
@@ -48,16 +48,19 @@ class StreamIndex {
  private:
   static constexpr std::size_t block_entries = 256;
   static constexpr unsigned hash_bits = 9;
-  static constexpr unsigned row_bits = 24;
+  static constexpr unsigned row_bits = 16;
+  static constexpr unsigned offset_bits = 29;
+  static constexpr unsigned source_bits = 3;
 
-  struct Entry {
-    std::uint32_t offset;  ///< microseconds since the key of the block
+  struct [[gnu::packed]] Entry {
+    std::uint32_t offset : offset_bits;  ///< microseconds since the key of the block
     std::uint32_t row_low : row_bits;
-    std::uint32_t source : 8;  ///< an index into Block::sources
+    std::uint32_t source : source_bits;  ///< an index into Block::sources
     std::uint32_t hashes : 3 * hash_bits;
     std::uint32_t size_log2 : 5;
   };
-  /// The values that the entries of a block share, unless a merge has interleaved them.
+  static_assert(sizeof(Entry) == 10);
+  /// The values that the entries of a block share, stored once for each combination.
   struct Source {
     RowNumber row_high = 0;
     std::uint64_t origin = 0;
@@ -71,7 +74,7 @@ class StreamIndex {
 
     RowNumber row_of(const Entry& entry) const { return sources[entry.source].row_high + entry.row_low; }
     std::uint64_t checksum_of(StreamTime base, const Entry& entry) const;
-    bool is_full() const { return entries.size() == block_entries || sources.size() == block_entries; }
+    bool has_room_for(Source source) const;
     void insert(StreamTime base, std::vector<Entry>::iterator at, Entry entry, Source source);
   };
   using Blocks = std::map<StreamTime, Block>;

@@ -53,7 +53,7 @@ TEST(StreamIndex, ANarrowFilterSelectsFewRowsInBoundedSteps) {
   StreamIndex index("devices/#");
   for (std::size_t i = 1; i <= count; ++i)
     index.insert({i, i}, "devices/" + std::to_string(i % 1000) + "/state", 100);
-  EXPECT_LT(index.memory(), 13 * count);
+  EXPECT_LT(index.memory(), 11 * count);
   for (const char* filter : {"devices/7/state", "devices/7/#", "devices/7/+", "devices/7/state/#"}) {
     const auto page = index.select(filter, 0, count, {SIZE_MAX, SIZE_MAX});
     EXPECT_EQ(page.reached, StreamIndex::examined_max);
