@@ -70,11 +70,19 @@ std::string read_packed(rocksdb::Iterator& it, std::string rows = {}) {
   return rows;
 }
 
+bool is_successor(std::string_view key, std::string_view previous) {
+  return !key.empty() && key.size() == previous.size() &&
+         key.starts_with(previous.substr(0, key.size() - 1)) &&
+         static_cast<unsigned char>(key.back()) == static_cast<unsigned char>(previous.back()) + 1;
+}
+
 /// One iterator serves all keys: Get() would reread a large file's index, which exceeds the cache, each time.
 node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) {
   node::StorePage page;
   for (const std::string& key : query.keys) {
-    it.Seek(key);
+    // A backlog lies in consecutive segments, and a seek would search every level again for each.
+    if (it.Valid() && is_successor(key, it.key().ToStringView())) it.Next();
+    if (it.status().ok() && (!it.Valid() || it.key() != key)) it.Seek(key);
     if (!it.status().ok()) break;
     page.rows.push_back({query.area, key});
     if (it.Valid() && it.key() == key) page.rows.back().value = it.value().ToString();
