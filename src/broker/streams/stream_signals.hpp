@@ -63,7 +63,7 @@ struct StreamSignal {
   std::variant<StreamDetach, StreamFetch, StreamPage> what{};
 };
 
-/// Carries signals to workers in order. Signals may be lost.
+/// Carries signals to workers. Signals may be lost, and a page may be overtaken.
 class StreamPort {
  public:
   virtual ~StreamPort() = default;

@@ -7,6 +7,7 @@
 
 #include "broker/contract/streams/stream_catalog.hpp"
 #include "broker/contract/streams/stream_reports.hpp"
+#include "broker/streams/stream_signals.hpp"
 #include "node/contract/messages.hpp"
 
 namespace meshmq::node {
@@ -29,8 +30,15 @@ struct ReadStream {
   OperationId operation;
   broker::StreamQuery query;
 };
+/// A page for another worker of this node. The control thread passes it on, so its records need no encoding.
+struct LocalStreamPage {
+  WorkerIndex receiver;
+  broker::StreamSignal signal;
+};
 struct StreamCommand {
-  std::variant<StreamsChanged, StreamSpaceChanged, OpenStreamLane, DiscardStreamLane, ReadStream> what;
+  std::variant<StreamsChanged, StreamSpaceChanged, OpenStreamLane, DiscardStreamLane, ReadStream,
+               LocalStreamPage>
+      what;
 };
 
 /// All lanes of streams on one worker.
@@ -43,7 +51,7 @@ struct StreamRead {
   Result<broker::StreamExcerpt> excerpt;
 };
 struct StreamReport {
-  std::variant<StreamLanesListed, StreamRead> what;
+  std::variant<StreamLanesListed, StreamRead, LocalStreamPage> what;
 };
 
 }  // namespace meshmq::node

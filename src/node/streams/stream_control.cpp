@@ -47,6 +47,11 @@ void StreamControl::write_rows(Now now) {
 
 void StreamControl::handle(ToControlStreams& m, Now now) {
   if (auto* listed = std::get_if<StreamLanesListed>(&m.report->what)) return take_lanes(*listed, now);
+  if (auto* page = std::get_if<LocalStreamPage>(&m.report->what)) {
+    const WorkerIndex receiver = page->receiver;
+    return context_.ports.to_worker(
+        receiver, ToWorkerStreams{std::make_shared<const StreamCommand>(StreamCommand{std::move(*page)})});
+  }
   StreamRead& answer = *std::get_if<StreamRead>(&m.report->what);
   const auto asked = operations_.extract(answer.operation);
   if (!asked) return;

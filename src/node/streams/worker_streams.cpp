@@ -36,6 +36,10 @@ void WorkerStreams::apply(const ReadStream& m, Now now) {
   worker_.broker.streams().queries().start(m.query, done, now);
 }
 
+void WorkerStreams::apply(const LocalStreamPage& m, Now) {
+  worker_.broker.streams().receive(m.signal);
+}
+
 void WorkerStreams::tick(Now now) {
   if (!has_catalog_) return;
   auto lanes = worker_.broker.streams().local().stats(now);
@@ -49,6 +53,13 @@ void WorkerStreams::report(StreamReport what) {
 }
 
 void WorkerStreams::send(broker::StreamSignal signal, Now now) {
+  // Copying a short page costs less than waking the control thread.
+  constexpr std::size_t copied_records_max = 64;
+  const auto* page = std::get_if<broker::StreamPage>(&signal.what);
+  if (signal.peer.node == 0 && page != nullptr && page->records.size() > copied_records_max) {
+    const WorkerIndex receiver(std::exchange(signal.peer.worker, worker_.self.value));
+    return report({LocalStreamPage{receiver, std::move(signal)}});
+  }
   const std::string payload = broker::encode_stream_signal(signal, worker_.self.value, now.wall);
   tell_(Slot(signal.peer.node != 0 ? signal.peer.node : signal.peer.worker),
         {mqtt::Message::make({.topic = stream_topic, .payload = payload, .publisher = signal.lane})});

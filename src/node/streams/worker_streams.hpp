@@ -31,6 +31,7 @@ class WorkerStreams final : private broker::StreamPort {
   void apply(const OpenStreamLane& m, Now now);
   void apply(const DiscardStreamLane& m, Now now);
   void apply(const ReadStream& m, Now now);
+  void apply(const LocalStreamPage& m, Now now);
   void report(StreamReport what);
   void node_down(Slot slot);
 
