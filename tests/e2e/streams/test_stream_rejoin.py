@@ -46,9 +46,9 @@ class Joining(SceneTest):
         busy.client().publish_all("log/a", numbered(6000), window=200)
         client = reader(busy, "$stream/log")
         self.join(idle, busy)
-        self.assertEqual(stats(busy)["node"], idle.name)
         busy.client().publish("log/a", "next", qos=1)
         self.assertEqual(client.receive_payloads(1), ["next"])
+        self.assertEqual(stats(busy)["node"], idle.name)
 
     def test_a_reader_is_disconnected_if_the_node_brings_earlier_messages(self):
         member, newcomer = [self.scene.node(settings=LOG).start() for _ in range(2)]

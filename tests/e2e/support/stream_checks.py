@@ -16,7 +16,7 @@ def reader(node, topic_filter="$stream/log@earliest", client_id="", version=5, *
 
 
 def stats(node, name="log"):
-    return eventually(lambda: json.loads(node.ctl("--json", "streams", "show", name).out)["stats"], "a running stream")
+    return eventually(lambda: json.loads(node.ctl("--json", "streams", "show", name).out).get("stats"), "its node")
 
 
 def stamped(client, count):
