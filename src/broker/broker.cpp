@@ -48,7 +48,8 @@ struct Broker::Parts {
   Receiving receiving{
       world,
       {connecting, authenticating, authorizing, publishing, acknowledging, subscribing, closing, throttling}};
-  Streams streams{world, closing, authorizing, transfer.merger()};
+  Streams streams{world, closing, authorizing,
+                  [this](std::string_view lane) { return transfer.merger().is_merging(lane); }};
 };
 
 Broker::Broker(const Config& config, WorkerIndex self, Output& output, const NodePorts& node, Logger log,

@@ -1,7 +1,5 @@
 #include "broker/streams/local_streams.hpp"
 
-#include "broker/transfer/session_merger.hpp"
-
 namespace meshmq::broker {
 
 template <class Visit>
@@ -36,10 +34,6 @@ LocalStream* LocalStreams::resume(const std::string& lane, StreamEpoch epoch) {
     return nullptr;
   wake(lane);
   return &it->second;
-}
-
-bool LocalStreams::is_merging(std::string_view lane) const {
-  return merger_.is_merging(lane);
 }
 
 void LocalStreams::wake(std::string_view lane) {

@@ -10,8 +10,6 @@
 
 namespace meshmq::broker {
 
-class SessionMerger;
-
 struct LocalStream {
   LocalStream(World& world, Session& lane, Now now) : log(world, lane, now) {}
 
@@ -26,13 +24,13 @@ struct LocalStream {
 /// Follows lanes as they come and go, and has each indexed, trimmed and committed. Thread rule: one owner.
 class LocalStreams final : public StreamAppender {
  public:
-  LocalStreams(World& world, const SessionMerger& merger) : world_(world), merger_(merger) {
-    world.delivery.set_stream_appender(*this);
-  }
+  explicit LocalStreams(World& world) : world_(world) { world.delivery.set_stream_appender(*this); }
 
   /// Called when a lane has more to read, or has left.
   std::function<void(const std::string& lane)> on_change;
   std::function<std::size_t(const std::string& lane)> count_readers;
+  /// Whether another instance of the lane is being merged into it, page by page.
+  std::function<bool(std::string_view lane)> is_merging;
 
   /// A node does not serve streams while restored lanes may yet be discarded in favor of their replicas.
   void set_serving(bool serving) { serving_ = serving; }
@@ -45,8 +43,6 @@ class LocalStreams final : public StreamAppender {
   void append(Session& lane, Outgoing outgoing, Now now) override;
   /// Returns the stream if its lane is here and may be served. The pointer is valid during one call into the broker.
   LocalStream* find(const std::string& lane, Now now);
-  /// Whether another instance of the lane is being merged into it, page by page.
-  bool is_merging(std::string_view lane) const;
   /// Makes the next work() look at the lane.
   void wake(std::string_view lane);
 
@@ -68,7 +64,6 @@ class LocalStreams final : public StreamAppender {
   void for_each_lane(Visit&& visit) const;
 
   World& world_;
-  const SessionMerger& merger_;
   bool serving_ = false;
   bool may_append_ = true;
   std::uint64_t space_ = UINT64_MAX;

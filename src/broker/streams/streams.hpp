@@ -12,8 +12,11 @@ namespace meshmq::broker {
 /// This class does nothing before the first stream is declared. Thread rule: one owner.
 class Streams final : private StreamPort {
  public:
-  Streams(World& world, Closing& closing, Authorizing& authorizing, const SessionMerger& merger)
-      : world_(world), local_(world, merger), readers_(world, closing, authorizing, *this) {}
+  Streams(World& world, Closing& closing, Authorizing& authorizing,
+          std::function<bool(std::string_view lane)> is_merging)
+      : world_(world), readers_(world, closing, authorizing, *this) {
+    local_.is_merging = std::move(is_merging);
+  }
 
   /// Without a port, all lanes are on this worker.
   void set_port(StreamPort& port) { port_ = &port; }
@@ -38,7 +41,7 @@ class Streams final : private StreamPort {
   World& world_;
   StreamPort* port_ = nullptr;
   std::vector<StreamSignal> inbox_;
-  LocalStreams local_;
+  LocalStreams local_{world_};
   StreamServer server_{world_, local_, *this};
   StreamQueries queries_{world_, *this};
   StreamReaders readers_;

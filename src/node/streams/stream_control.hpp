@@ -7,7 +7,7 @@
 
 #include "node/contract/control_part.hpp"
 #include "node/integration/integration_context.hpp"
-#include "node/streams/disk_allowance.hpp"
+#include "node/sessions/store/disk_allowance.hpp"
 #include "node/streams/messages.hpp"
 #include "node/streams/stream_declarations.hpp"
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "node/sessions/store/disk_allowance.hpp"
 #include "node/sessions/store/journal_store.hpp"
 #include "node/sessions/store/space_reports.hpp"
 #include "node/sessions/store/surplus_limit.hpp"
-#include "node/streams/disk_allowance.hpp"
 
 namespace meshmq::node {
 

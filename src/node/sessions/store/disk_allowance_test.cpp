@@ -1,4 +1,4 @@
-#include "node/streams/disk_allowance.hpp"
+#include "node/sessions/store/disk_allowance.hpp"
 
 #include <gtest/gtest.h>
 
