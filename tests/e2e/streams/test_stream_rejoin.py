@@ -11,9 +11,12 @@ LOG = {"stream.log.topic_filter": "log/#"}
 class Joining(SceneTest):
     def join(self, node, member):
         node.ctl("cluster", "join", member.name)
-        wait_running([node, member])
+        self.wait_merged(node, member)
+
+    def wait_merged(self, *nodes):
+        wait_running(nodes)
         local = ("--json", "streams", "local", "stats")
-        eventually(lambda: sum("log" in one.ctl(*local).out for one in (node, member)) == 1, "one lane")
+        eventually(lambda: sum("log" in one.ctl(*local).out for one in nodes) == 1, "one lane")
 
     def test_a_reader_continues_while_a_former_owner_rejoins_under_load(self):
         nodes = self.scene.cluster(2)
@@ -49,6 +52,16 @@ class Joining(SceneTest):
         busy.client().publish("log/a", "next", qos=1)
         self.assertEqual(client.receive_payloads(1), ["next"])
         self.assertEqual(stats(busy)["node"], idle.name)
+
+    def test_the_lanes_of_two_new_members_merge_although_sessions_are_bound_to_users(self):
+        bound = {"auth.bind_sessions": "true"}
+        seed = self.scene.node(settings=bound).start()
+        first, second = [self.scene.node(settings=bound | LOG).start() for _ in range(2)]
+        first.client().publish("log/a", "kept", qos=1)
+        for node in first, second:
+            node.ctl("cluster", "join", seed.name)
+        self.wait_merged(seed, first, second)
+        self.assertEqual(reader(second).receive_payloads(1), ["kept"])
 
     def test_a_reader_is_disconnected_if_the_node_brings_earlier_messages(self):
         member, newcomer = [self.scene.node(settings=LOG).start() for _ in range(2)]

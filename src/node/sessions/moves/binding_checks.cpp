@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/contract/queues/lane_name.hpp"
+
 namespace meshmq::node {
 
 namespace {
@@ -30,8 +32,10 @@ void BindingChecks::handle(BoundClaim& m, Now now) {
 }
 
 void BindingChecks::joined(Now now) {
-  moves_.directory().own_sessions().for_each(
-      [this](const OwnSession& own) { brought_.try_emplace(own.client_id); });
+  moves_.directory().own_sessions().for_each([this](const OwnSession& own) {
+    // A lane has no user.
+    if (!broker::is_lane(own.client_id)) brought_.try_emplace(own.client_id);
+  });
   for (const auto& [client_id, state] : brought_) postpone_clean_start(client_id);
   joined_at_ = now.mono;
   forget_at_ = now.mono + directory_sync_wait;
