@@ -12,23 +12,28 @@
 
 namespace meshmq::broker {
 
-/// Unique in the cluster.
+/// Identifies a reader in the whole cluster.
 using ReaderId = std::uint64_t;
 
 /// How far a reader has come, and in which version of the history.
 struct StreamPosition {
   StreamTime after = 0;
   std::uint64_t revision = 0;
-  StreamStamp tip{};  ///< the newest committed record at that moment
+  StreamStamp tip{};           ///< the newest committed record at that moment
+  StreamTime start = 0;        ///< the `after` that the reader asked for; `stream_end` stands for `latest`
+  std::uint64_t checksum = 0;  ///< of all records after checked_from(), up to `after`
+
+  /// The clocks of two instances differ, so a reader from `latest` may be owed a merged record of any time.
+  StreamTime checked_from() const { return start == stream_end ? 0 : start; }
 };
 
-/// Asks for the next page. It holds the reader's whole state, so any owner can answer, and it may be
+/// Asks for the next page. A fetch holds the reader's whole state, so any owner can answer, and it may be
 /// repeated.
 struct StreamFetch {
   std::string filter{};
   StreamPosition position{};
-  PageSize room{};  ///< empty: it only confirms the last page
-  /// Set for an operator's query, which does not wait for new messages.
+  PageSize room{};  ///< a fetch without room only confirms the last page
+  /// The end of the range of an operator's query, which does not wait for new messages.
   std::optional<StreamTime> until{};
 };
 
@@ -58,7 +63,7 @@ struct StreamSignal {
   std::variant<StreamDetach, StreamFetch, StreamPage> what{};
 };
 
-/// Carries signals to workers in order. They may be lost.
+/// Carries signals to workers. Signals may be lost, and a page may be overtaken.
 class StreamPort {
  public:
   virtual ~StreamPort() = default;
@@ -67,7 +72,7 @@ class StreamPort {
   virtual void send(StreamSignal signal, Now now) = 0;
 };
 
-/// The payload of a control message. Its publisher is the lane.
+/// A signal is the payload of a control message whose publisher is the lane.
 std::string encode_stream_signal(const StreamSignal& signal, std::uint16_t sender, WallMillis now);
 std::optional<StreamSignal> decode_stream_signal(const mqtt::Message& message, WallMillis now);
 

@@ -9,11 +9,14 @@
 
 namespace meshmq::broker {
 
-/// Does nothing before the first stream is declared. Thread rule: one owner.
+/// This class does nothing before the first stream is declared. Thread rule: one owner.
 class Streams final : private StreamPort {
  public:
-  Streams(World& world, Closing& closing, Authorizing& authorizing)
-      : world_(world), readers_(world, closing, authorizing, *this) {}
+  Streams(World& world, Closing& closing, Authorizing& authorizing,
+          std::function<bool(std::string_view lane)> is_merging)
+      : world_(world), readers_(world, closing, authorizing, *this) {
+    local_.is_merging = std::move(is_merging);
+  }
 
   /// Without a port, all lanes are on this worker.
   void set_port(StreamPort& port) { port_ = &port; }
@@ -24,7 +27,7 @@ class Streams final : private StreamPort {
   StreamReaders& readers() { return readers_; }
   StreamQueries& queries() { return queries_; }
 
-  /// It is handled by the next work().
+  /// Queues a signal for the next work().
   void receive(StreamSignal signal) { inbox_.push_back(std::move(signal)); }
   void node_down(std::uint16_t node);
   void work(Now now);

@@ -7,6 +7,7 @@
 
 #include "node/contract/control_part.hpp"
 #include "node/integration/integration_context.hpp"
+#include "node/sessions/store/disk_allowance.hpp"
 #include "node/streams/messages.hpp"
 #include "node/streams/stream_declarations.hpp"
 
@@ -24,15 +25,15 @@ class StreamControl final : public ControlPart {
   bool delays_start() const { return !started_ && !context_.config.streams.empty(); }
   StreamDeclarations& declarations() { return declarations_; }
   const broker::StreamCatalog& catalog() const { return *declarations_.catalog(); }
-  /// By name, for the streams whose lanes are on this node; up to a tick old.
+  /// The statistics of this node's streams by name, up to a tick old.
   std::map<std::string, broker::StreamStats> stats() const;
-  /// Their part of JournalStore::message_bytes().
+  /// The part of JournalStore::message_bytes() that belongs to streams.
   std::uint64_t stored_bytes() const { return stored_bytes_; }
 
-  // --- both end with ControlPorts::operation_done()
+  // --- operations, which end with ControlPorts::operation_done()
   /// Waits until this node routes messages to the stream.
   void await_route(OperationId operation, std::string name);
-  /// Works on any node.
+  /// Reads a page of a stream, whichever node serves the stream.
   void read(OperationId operation, broker::StreamQuery query, std::shared_ptr<broker::StreamExcerpt> excerpt);
 
   void handle(ToControlStreams& m, Now now);
@@ -57,7 +58,7 @@ class StreamControl final : public ControlPart {
   bool is_first_choice_for(const std::string& lane) const;
   void discard_obsolete_lanes();
   void advance_start(Now now);
-  void divide_space();
+  void divide_space(Now now);
   void set_alarms(const std::map<std::string, std::string>& conflicts, Now now);
 
   const IntegrationContext context_;
@@ -72,7 +73,8 @@ class StreamControl final : public ControlPart {
 
   std::map<WorkerIndex, std::vector<std::uint64_t>> sizes_;  ///< as of each worker's last journal batch
   std::uint64_t stored_bytes_ = 0;
-  std::uint64_t space_ = UINT64_MAX;
+  std::map<std::string, DiskAllowance> disks_;     ///< by node
+  StreamSpaceChanged space_;                       ///< as the workers know it
   std::map<std::string, TimePoint> shortened_at_;  ///< by lane
   std::map<std::string, std::string> alarms_;
 };

@@ -2,6 +2,7 @@
 // Creates, changes and deletes streams, for operators and for the configuration.
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "broker/contract/streams/stream_catalog.hpp"
@@ -20,6 +21,10 @@ class StreamDeclarations {
  public:
   StreamDeclarations(const Config& config, SharedTables& tables, SharedWriter& writer);
 
+  /// Return the definition that create() or update() would store, or the reason for their refusal.
+  Result<broker::StreamDefinition> check_create(const broker::QueueFields& fields) const;
+  Result<broker::StreamDefinition> check_update(std::string_view name, broker::QueueFields fields) const;
+
   Result<void> create(const broker::QueueFields& fields, Now now);
   /// Fields that are not given keep their values.
   Result<void> update(std::string_view name, broker::QueueFields fields, Now now);
@@ -28,25 +33,28 @@ class StreamDeclarations {
   std::map<std::string, std::string> reconcile(Now now);
 
   bool was_used() const { return table_.was_used(); }
-  /// The same pointer as long as no row changes.
+  /// The declared streams. The pointer changes only when a row does.
   const broker::StreamCatalogPtr& catalog() const;
   Result<broker::DeclaredStream> find(std::string_view name) const;
   bool is_configured(std::string_view name) const { return config_.streams.contains(name); }
-  /// Its stream was deleted. A lane whose declaration has not arrived yet is not obsolete.
+  /// Whether the lane's stream was deleted. A lane whose declaration has not arrived yet is not obsolete.
   bool is_obsolete(std::string_view lane) const;
 
  private:
   Result<broker::DeclaredStream> find_changeable(std::string_view name) const;
-  Result<void> declare(const broker::StreamDefinition& stream, Now now);
-  Result<void> change(const broker::StreamDefinition& from, const broker::StreamDefinition& to, Now now);
+  Result<broker::StreamDefinition> check_new(const broker::StreamDefinition& stream) const;
+  static Result<broker::StreamDefinition> check_change(const broker::StreamDefinition& from,
+                                                       const broker::StreamDefinition& to);
+  Result<void> store(const Result<broker::StreamDefinition>& checked, Now now);
   void write(const QueueTable::Row& row, Now now);
 
   const Config& config_;
   SharedWriter& writer_;
   LwwRows rows_;
   QueueTable table_;
+  std::set<std::string> used_names_;  ///< includes the names of deleted streams
   mutable broker::StreamCatalogPtr catalog_;
-  /// Each is written once, so that nodes with different files do not overwrite each other for ever.
+  /// A configured definition is written once, so that nodes with different files do not overwrite each other for ever.
   std::map<std::string, broker::StreamDefinition> applied_;
 };
 

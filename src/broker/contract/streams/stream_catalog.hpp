@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -14,7 +15,7 @@ namespace meshmq::broker {
 using StreamDefinition = QueueDefinition;
 
 StreamDefinition default_stream();
-/// As set_field(), with_fields() and fields_of(), for the fields of a stream.
+/// Set and list a stream's fields by name. Fields that only queues have are refused or omitted.
 Result<void> set_stream_field(StreamDefinition& stream, std::string_view field, std::string_view value);
 Result<StreamDefinition> with_stream_fields(StreamDefinition stream, const QueueFields& fields);
 QueueFields stream_fields_of(const StreamDefinition& stream);
@@ -23,7 +24,7 @@ struct DeclaredStream : StreamDefinition {
   std::string lane{};
 };
 
-/// Thread rule: immutable once it is shared.
+/// Finds a declared stream by name or lane. Thread rule: immutable once it is shared.
 class StreamCatalog {
  public:
   using ByName = std::map<std::string, DeclaredStream, std::less<>>;
@@ -32,8 +33,12 @@ class StreamCatalog {
   const ByName& all() const { return by_name_; }
   const DeclaredStream* find(std::string_view name) const;
   const DeclaredStream* of_lane(std::string_view lane) const;
+  /// Records a name that a stream has, or has had.
+  void add_used_name(const std::string& name) { used_names_.insert(name); }
+  bool is_deleted(std::string_view name) const { return used_names_.contains(name) && find(name) == nullptr; }
 
  private:
+  std::set<std::string, std::less<>> used_names_;
   ByName by_name_;
   std::map<std::string, std::string, std::less<>> names_;  ///< by lane
 };
