@@ -58,6 +58,18 @@ TEST_F(LongFault, DormancyEndsOnTime) {
   EXPECT_TRUE(promoted.arrival && promoted.arrival->former_owners.was_at("lost"));
 }
 
+TEST_F(LongFault, AMessageFromTheTimeOfAMoveIsRecognizedBeyondTheWindow) {
+  const std::string snapshot = exported();
+  disk.clear();
+  crash({.dedup = {.session_ids = 1}});
+  ASSERT_TRUE(transfer().import(snapshot, h->now));
+  transfer().caught_up("a", h->now);
+  for (const char* payload : {"a", "b", "c"}) h->delivers(letter(payload));
+  replay("a");
+  replay("d");
+  EXPECT_EQ(resumed(), "abcd");
+}
+
 TEST(ManyFormerOwners, NoneIsForgotten) {
   FormerOwners owners;
   for (int node = 0; node < 40; ++node) {

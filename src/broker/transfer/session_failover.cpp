@@ -18,6 +18,13 @@ bool has_received_directly(const Session& session, const JournalHint& hint) {
          session.arrival->residence.covers(*hint.message);
 }
 
+/// These IDs cover a move until the session's Residence begins, also if the deduplication window overflows.
+/// After the merge of a replica they can include messages that the session has not received.
+bool has_received_in_move(const Session& session, const Outgoing& outgoing) {
+  return outgoing.message->id() != 0 && session.arrival && !session.arrival->former_owners.is_promoted() &&
+         session.arrival->received.ids().contains(outgoing.message->id());
+}
+
 }  // namespace
 
 bool SessionTransfer::stage(const std::shared_ptr<const ReplayedSession>& replayed, BacklogId backlog,
@@ -87,6 +94,8 @@ void SessionTransfer::take_hint(Session& session, Outgoing outgoing, Now now) {
   if (outgoing.combined == Combined::all) outgoing.combined = Combined::without_qos0;
   if (session.moving == Moving::leaving) {
     relay_and_keep(session, outgoing);
+  } else if (has_received_in_move(session, outgoing)) {
+    world_.journal.wait_for_original_commit();
   } else if (session.journal) {
     arrivals_.take_hint(session, std::move(outgoing), now);
   }
