@@ -60,13 +60,13 @@ meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish
 meshmq_sim_test(long_wait SEEDS 200 OPTIONS --combined --with long_wait)
 meshmq_sim_test(long_faults SEEDS 12 OPTIONS --combined --with long_faults)
 meshmq_sim_test(no_handover SEEDS 100 OPTIONS --combined --with no_handover)
-meshmq_sim_test(maintenance SEEDS 200 OPTIONS --combined --faults maintenance --with qos2,shared,delayed --skip-seed 195)
-meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all --max-seeds 400 --skip-seed 9)
+meshmq_sim_test(maintenance SEEDS 200 OPTIONS --combined --faults maintenance --with qos2,shared,delayed)
+meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all --max-seeds 400)
 # A scenario that violates nothing still fails if it misses its coverage mark.
 meshmq_sim_failure(missed_mark "MISSED MARK: none of 3 seeds .* failover of an owner.*3 passed, 0 failed"
                    --regression new_owner_without_row --skip-script --seeds 2 --max-seeds 3)
 # These scenarios depend on a race that only some seeds meet.
-meshmq_sim_test(stop_beside_paused_node SEEDS 200 OPTIONS --regression stop_beside_paused_node --skip-seed 20)
+meshmq_sim_test(stop_beside_paused_node SEEDS 200 OPTIONS --regression stop_beside_paused_node)
 meshmq_sim_test(slow_replay_at_failover SEEDS 400 OPTIONS --regression slow_replay_at_failover)
 meshmq_sim_test(last_disk_lost SEEDS 60 OPTIONS --regression last_disk_lost)
 meshmq_sim_test(power_loss_during_move SEEDS 60 OPTIONS --regression power_loss_during_move)
@@ -77,7 +77,7 @@ meshmq_sim_test(partition_during_move SEEDS 200 OPTIONS --regression partition_d
 meshmq_sim_test(stop_beside_silent_partition SEEDS 200 OPTIONS --regression stop_beside_silent_partition)
 meshmq_sim_test(minority_during_move SEEDS 300 OPTIONS --regression minority_during_move)
 meshmq_sim_test(minority_in_turn SEEDS 60 OPTIONS --regression minority_in_turn)
-meshmq_sim_test(return_to_full_buffers SEEDS 100 OPTIONS --regression return_to_full_buffers --skip-seed 9)
+meshmq_sim_test(return_to_full_buffers SEEDS 100 OPTIONS --regression return_to_full_buffers)
 meshmq_sim_test(order_after_moves_and_failover SEEDS 100 OPTIONS --regression order_after_moves_and_failover)
 meshmq_sim_test(crash_behind_new_partition SEEDS 200 OPTIONS --regression crash_behind_new_partition)
 meshmq_sim_test(group_behind_silent_partition SEEDS 200 OPTIONS --regression group_behind_silent_partition)
@@ -101,13 +101,3 @@ meshmq_sim_test(rights SEEDS 100 OPTIONS --rights)
 # A subscription made during a partition misses the other side's messages, as documented. History ends that partition
 # when the subscriber's node crashes, although the nodes have not met since.
 meshmq_sim_failure(known_combined_688 ": 8 violations.* d8 .second filter. never receives 173 " --combined --seed 688)
-# A session that is handed over reaches the lowered bound on message IDs, and graceful stops excuse no duplicate.
-meshmq_sim_failure(known_maintenance_195 ": 2 violations.* d4 receives 321 twice .* d4 receives 326 twice "
-                   --combined --faults maintenance --with qos2,shared,delayed --seed 195)
-# Unrouted messages fill a buffer when a partition begins. Its links heal one by one, which counts as a broken link
-# and refuses local publishers. All other scenarios must pass with this seed.
-meshmq_sim_failure(known_full_buffers_9 ": 4 violations.* return_to_full_buffers: at 33100 ms: local/n1@sim is refused"
-                   --regression all --seed 9)
-# A hint for a session's former owner waits until that node has started, and a direct message overtakes it.
-meshmq_sim_failure(known_paused_node_20 ": 1 violations.* d2 receives 104 after 105 "
-                   --regression stop_beside_paused_node --seed 20)

@@ -79,6 +79,61 @@ TEST_F(NarrowHints, AGroupKeepsItsMessagesWhileItsOnlyNodeDeparts) {
   EXPECT_EQ(b.received.size(), 1U);
 }
 
+TEST_F(NarrowHints, StaleRoutesGetNewRoomOnlyUpToTwiceTheLimit) {
+  std::vector<int> accepted;
+  for (int period = 0; period < 3; ++period) {
+    place({.complete = false, .stale_routes = {"d@h"}, .missing = {"d@h"}});
+    for (accepted.push_back(0); accepted.back() < 100 && is_accepted("local");) ++accepted.back();
+    place({.complete = false, .missing = {"d@h"}});
+    wait(std::chrono::seconds(1));
+    commit();
+  }
+  EXPECT_GT(accepted[1], accepted[0] / 2);
+  EXPECT_EQ(accepted[2], 0);
+}
+
+TEST_F(NarrowHints, APeerThatReturnsWithANewRouteGetsTheHintsOfAMissingNode) {
+  lose_b();
+  publish("t");
+  const SessionPlacement before{.complete = false, .missing = {"b@h"}, .replay_targets = {c.slot}};
+  SessionPlacement after = before;
+  after.known_routes.insert(c.slot);
+  place(after);
+  EXPECT_TRUE(replayed_to(c).empty());
+  place(before);
+  routes.add("t", c.slot);
+  place(after);
+  EXPECT_EQ(replayed_to(c).size(), 1U);
+}
+
+TEST_F(NarrowHints, APeerThatHasAMessageDoesNotGetItsHintEarly) {
+  routes.add("t", c.slot);
+  lose_b();
+  publish("t");
+  SessionPlacement placement{.complete = false, .missing = {"b@h"}, .replay_targets = {c.slot}};
+  placement.known_routes.insert(c.slot);
+  place(placement);
+  EXPECT_TRUE(replayed_to(c).empty());
+}
+
+TEST_F(NarrowHints, BuffersExpireOnlyWithoutDurableSessionsAndAreCounted) {
+  const auto discards_much_later = [this] {
+    for (int round = 0; round < 3; ++round) wait(config.forward_keep);
+    tell(Query{});
+    return ports.metrics.discards;
+  };
+  routes.set_group("$share/g/t", {b.slot, {0, 1}, 1});
+  lose_b();
+  tell(UnmetMembers{{"d@h"}});
+  EXPECT_TRUE(is_accepted("t"));
+  EXPECT_EQ(discards_much_later().total(), 0U);
+  tell(PlacementChanged{std::make_shared<const SessionPlacement>()});
+  const broker::DiscardCounts discards = discards_much_later();
+  EXPECT_EQ(discards.of(broker::Discard::buffer_expired), 1U);
+  EXPECT_EQ(discards.of(broker::Discard::unmet_node), 1U);
+  EXPECT_EQ(discards.of(broker::Discard::no_member), 1U);
+}
+
 /// Node b has returned to two hints, and the routes of c are known.
 class Bystander : public NarrowHints {
  protected:

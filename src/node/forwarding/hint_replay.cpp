@@ -75,6 +75,9 @@ void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement
   const auto before = std::exchange(placement_, std::move(placement));
   const Repetition repetition =
       std::exchange(placed_, true) ? repetition_after(*before, *placement_) : Repetition::for_all;
+  placement_->known_routes.for_each([&](Slot slot) {
+    if (!before->known_routes.contains(slot)) resynchronized_.insert(slot);
+  });
   if (repetition == Repetition::none) return;
   update_located();
   if (repetition == Repetition::for_wave) {
@@ -144,6 +147,30 @@ bool HintReplay::is_being_collected(const std::string& node, const Outbox& box) 
   return (box.has_inherited() && is_resuming) || wave_waits;
 }
 
+/// A session may have moved from a missing node to a peer whose routes have only just arrived. New messages
+/// now reach it directly, and would overtake its hints for as long as that node is missing.
+bool HintReplay::has_new_destination(const std::string& node, const Outbox& box) const {
+  if (resynchronized_.empty() || !is_among(node, placement_->missing)) return false;
+  cluster::RouteMatch match;
+  std::string_view topic;
+  bool found = false;
+  for (std::uint64_t number = box.first_number(); number < box.end_number() && !found; ++number) {
+    // A hint from the disk or from another node does not tell where else its message went.
+    if (!box.recipients(number).this_node || std::exchange(topic, box.topic(number)) == box.topic(number))
+      continue;
+    match.clear();
+    routes_.match(box.topic(number), match);
+    match.slots.for_each([&](Slot slot) {
+      if (!resynchronized_.contains(slot) || !links_.usable(slot) ||
+          box.recipients(number).peers.contains(slot))
+        return;
+      const Outbox* own = outboxes_.find(links_.node_of(slot));
+      if (own == nullptr || !own->is_for_link(box.message(number))) found = true;
+    });
+  }
+  return found;
+}
+
 void HintReplay::advance(const std::function<bool(const std::string&)>& has_all, Now now) {
   const SessionPlacement& known = *placement_;
   const std::vector<Slot> resumed = backpressure_.take_resumed();
@@ -157,8 +184,10 @@ void HintReplay::advance(const std::function<bool(const std::string&)>& has_all,
     if (done) box.end_replay_before(pass.next, is_among(node, known.cleaned));
     const bool sessions_run = is_among(node, known.promoted) || is_among(node, known.partly_promoted) ||
                               (!is_among(node, known.missing) && has_all(node));
-    if (sessions_run || is_being_collected(node, box)) continue_pass(node, box, pass, now);
+    if (sessions_run || is_being_collected(node, box) || has_new_destination(node, box))
+      continue_pass(node, box, pass, now);
   }
+  resynchronized_ = {};
   for (const Slot slot : resumed) {
     for (const Envelope& barrier : backpressure_.take_barriers(slot)) links_.tell(slot, barrier);
   }

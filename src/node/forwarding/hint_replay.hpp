@@ -98,6 +98,7 @@ class HintReplay {
   std::uint64_t run_of(const ReceivedHints& received);
   void update_located();
   bool is_being_collected(const std::string& node, const Outbox& box) const;
+  bool has_new_destination(const std::string& node, const Outbox& box) const;
   /// Adds the nodes that need one of the hints from `first` to before `end`. True: there were some.
   bool enlist(const std::string& node, Pass& pass, std::uint64_t first, std::uint64_t end, Now now);
   bool may_erase(Now now);
@@ -125,6 +126,8 @@ class HintReplay {
       std::make_shared<const SessionPlacement>(SessionPlacement{.complete = false});
   /// Nodes that have failed over, and whose sessions' new routes are known here.
   std::vector<std::string> located_;
+  /// Peers whose routes have become known since the last advance().
+  cluster::SlotSet resynchronized_;
   std::map<std::string, Pass> passes_;         ///< by node
   std::map<Slot, std::uint64_t> last_offers_;  ///< sequence numbers on the links
   std::size_t uncommitted_here_ = 0;

@@ -303,11 +303,18 @@ void HintedHandoff::expire_unsent(const std::string& node, Now now) {
   }
 }
 
+/// Routes are stale when a node fails, and again when it returns. In between, the messages of the first period
+/// join the ordinary backlog as far as they fit, so the total stays within twice the limit.
+std::size_t HintedHandoff::unrouted_bytes_max(const std::string& node) const {
+  const std::size_t bytes = std::max(outboxes_.bytes(node), guaranteed_bytes(node));
+  if (std::ranges::count(hint_replay_.stale_routes(), node) != 0) return bytes;
+  return bytes - std::min<std::size_t>(bytes, worker_.config.forward_keep_bytes);
+}
+
 void HintedHandoff::tick(Now now) {
   for (auto& [node, peer] : peers_) {
     if (peer.unrouted_bytes != 0)
-      peer.unrouted_bytes =
-          std::min(peer.unrouted_bytes, std::max(outboxes_.bytes(node), guaranteed_bytes(node)));
+      peer.unrouted_bytes = std::min(peer.unrouted_bytes, unrouted_bytes_max(node));
     peer.slot ? release_confirmed(node, peer) : expire_unsent(node, now);
   }
   const auto has_all = [this](const std::string& node) {

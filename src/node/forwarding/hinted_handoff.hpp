@@ -84,6 +84,7 @@ class HintedHandoff {
   };
 
   std::size_t guaranteed_bytes(const std::string& node) const;
+  std::size_t unrouted_bytes_max(const std::string& node) const;
   bool save(const std::string& node, Peer& peer);
   void save_picks(Peer& peer, std::uint64_t number, const Envelope& envelope);
   bool keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,

@@ -101,6 +101,11 @@ void Outbox::send_unconfirmed(const std::function<std::uint64_t(const mqtt::Mess
   for (Unconfirmed& one : unconfirmed_) one.link_number = send(one.entry->hint.message);
 }
 
+bool Outbox::is_for_link(const mqtt::Message& message) const {
+  const auto found = entries_.find(outbox_key(message));
+  return found != entries_.end() && (found->second.hint.unconfirmed || found->second.recipients.target);
+}
+
 void Outbox::confirm_oldest() {
   Entry& entry = *unconfirmed_.front().entry;
   unconfirmed_.pop_front();

@@ -62,6 +62,8 @@ class Outbox {
   const mqtt::Message* oldest_unconfirmed() const;
   /// Passes all unconfirmed messages to `send`, which returns each one's number on the link.
   void send_unconfirmed(const std::function<std::uint64_t(const mqtt::MessagePtr&)>& send);
+  /// Whether the link has sent this hint or will send it, as opposed to a replay only.
+  bool is_for_link(const mqtt::Message& message) const;
   void confirm_oldest();
   void confirm_before(std::uint64_t link_number);
 
@@ -73,9 +75,10 @@ class Outbox {
   std::uint64_t end_number() const { return first_number_ + replay_.size(); }
   /// Returns the hint as sessions receive it, and marks it as offered.
   broker::JournalHint offer(std::uint64_t number);
-  std::string_view topic(std::uint64_t number) const {
-    return replay_[number - first_number_]->hint.message->topic();
+  const mqtt::Message& message(std::uint64_t number) const {
+    return *replay_[number - first_number_]->hint.message;
   }
+  std::string_view topic(std::uint64_t number) const { return message(number).topic(); }
   /// Returns nullptr if the message is not in this outbox.
   Recipients* find_recipients(const mqtt::Message& message);
   const Recipients& recipients(std::uint64_t number) const {

@@ -42,6 +42,10 @@ SessionPlacement SessionReplication::placement(Now now) {
         found.stale_routes.push_back(replica.primary);
     }
   }
+  // A node that is listed twice would have its hints counted twice, and their replay repeated.
+  std::ranges::sort(found.stale_routes);
+  found.stale_routes.erase(std::unique(found.stale_routes.begin(), found.stale_routes.end()),
+                           found.stale_routes.end());
   const auto has_stopped = [this](const std::string& node) {
     return !context_.cluster.running(node) && context_.cluster.announced_shutdown(node);
   };
