@@ -438,7 +438,10 @@ void SessionReplication::review(Now now) {
   streams_.choose(std::move(nodes), now);
   partitions_.review(now);
   recovery_.set_broken_links(!partitions_.known().empty());
-  recovery_.set_keeps_routes(keeps_routes() && replica_reports_.is_being_promoted(context_.config.name));
+  // Peers can know of a failover long before this node reaches the busy node that performs it.
+  const bool may_fail_over = holding_ && context_.config.session_copies != 0;
+  recovery_.set_keeps_routes(keeps_routes() &&
+                             (may_fail_over || replica_reports_.is_being_promoted(context_.config.name)));
   end_holding_back(now);
   if (context_.changed) report();
   for (auto it = held_.all().begin(); it != held_.all().end();) {

@@ -2,6 +2,7 @@
 
 import json
 import os
+import signal
 import socket
 import time
 import unittest
@@ -15,8 +16,12 @@ COUNT = 200
 SESSIONS_STAY = {"cluster.handover_wait": "0s"}
 
 
+def status(node):
+    return json.loads(node.ctl("--json", "cluster", "status").out)
+
+
 def tasks(node):
-    found = json.loads(node.ctl("--json", "cluster", "status").out).get("recovery", [])
+    found = status(node).get("recovery", [])
     return {(task["node"], task["task"], task["peer"]): task for task in found}
 
 
@@ -78,6 +83,30 @@ class Recovery(BrowserTest):
         unthrottle(replica)
         eventually(owner.read_ports, "the owner is ready")
         self.assertIn("1 sessions on this disk have failed over", owner.log())
+        self.assert_backlog(replica, COUNT + 1)
+
+    def test_local_messages_stay_local_while_a_returning_node_has_not_heard_of_its_failover(self):
+        settings = {"cluster.start_wait": "60s", "cluster.session_copies_min": 1, "node.net_ticktime": "60s"}
+        owner, replica, third = self.scene.cluster(3, settings=settings)
+        self.leave_backlog(owner)
+        publisher = third.client("local")
+        throttle(replica)
+        owner.kill()
+        eventually(lambda: (replica.name, "promoting", owner.name) in tasks(third), "the failover")
+        replica.process.send_signal(signal.SIGSTOP)
+        try:
+            owner.launch()
+            eventually(lambda: owner.name in status(third)["running_nodes"], "the owner is running")
+            time.sleep(2)  # for its routes
+            for _ in range(20):
+                publisher.start_publish("local", "x" * 100_000, qos=1)
+            publisher.start_publish("jobs", f"{COUNT} late", qos=1)
+            buffer = eventually(lambda: tasks(third).get((third.name, "buffering", owner.name)), "the buffer")
+        finally:
+            replica.process.send_signal(signal.SIGCONT)
+            unthrottle(replica)
+        self.assertLess(buffer["bytes_left"], 100_000)
+        eventually(owner.read_ports, "the owner is ready")
         self.assert_backlog(replica, COUNT + 1)
 
     def test_a_restarted_node_buffers_only_what_a_stopped_member_needs(self):
