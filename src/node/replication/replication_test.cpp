@@ -459,6 +459,16 @@ TEST_F(CatchUpTest, AnUnknownPositionGetsANewReplica) {
   EXPECT_NE(streams.complete_replica("a@h"), replica);
 }
 
+TEST_F(CatchUpTest, ALongAbsenceEndsInANewReplica) {
+  now.mono += ReplicationStreams::resume_wait;
+  streams.advance(now);
+  streams.choose({"a@h"}, now);
+  read();
+  acknowledge("a@h");
+  EXPECT_GE(streams.committed(), missed);
+  EXPECT_NE(streams.complete_replica("a@h"), replica);
+}
+
 TEST_F(CatchUpTest, TheTailIsBounded) {
   parts.journal.writer().write(StoreArea::journal, broker::row_key(broker::RowKind::message, 2),
                                std::string(std::size_t{33} << 20, 'x'));
