@@ -193,6 +193,7 @@ meshmq_e2e_test(durability/slow_replay)
 meshmq_e2e_test(durability/store_costs)
 meshmq_e2e_test(durability/wills_at_stop)
 meshmq_e2e_test(durability/delayed_at_stop)
+meshmq_e2e_test(durability/delayed_copies)
 meshmq_e2e_test(durability/return_order)
 
 meshmq_e2e_test(limits/bulk_requests)

@@ -82,6 +82,7 @@ class Combined final : public Scenario {
   Network& network() { return network_; }
   void pause(const std::string& node, Micros time);
   void stall_disk(const std::string& node, Micros time);
+  void fill_disk(const std::string& node, Micros time);
   /// From now on the node's wall clock is wrong by this much, also after a restart.
   void set_clock(const std::string& node, WallMillis error);
   /// The client disconnects, and connects to the next node.

@@ -420,9 +420,6 @@ Excuse Excuses::for_duplicate(const Delivery& delivery) const {
   if (entry.publication.delay_s != 0 && fell_due_in_failure(delivery))
     return "a delayed message falls due in a failure";
   const auto of_publisher = [&](const Outage& outage) { return entry.sent_to.contains(outage.node); };
-  if (entry.retransmitted && plan_.republishing && plan_.delaying &&
-      history_.any(Outage::disk_full, accepted, of_publisher))
-    return "a rule republishes to $delayed/ on a full disk";
   const auto ends_in_failure = [&](const Outage& disk) {
     return of_publisher(disk) &&
            history_.any(

@@ -192,14 +192,16 @@ void Combined::next_overlapping_fault() {
   }
   if (dice < 62) return stop_and_restart(node);
   if (dice < 72) return serving(node) != nullptr ? make_unreachable(node, up_to(12_s)) : void();
+  if (dice >= 94) return fill_disk(node, up_to(12_s));
   ++outcome_.faults;
   if (dice < 77) return stall_disk(node, up_to(12_s));
-  if (dice < 94) {
-    history_.begin(Outage::slowness, node);
-    return disk(node).set_delay(random_.percent(50) ? 1_ms : 60_ms);
-  }
+  history_.begin(Outage::slowness, node);
+  disk(node).set_delay(random_.percent(50) ? 1_ms : 60_ms);
+}
+
+void Combined::fill_disk(const std::string& node, Micros time) {
   note("the disk of " + node + " is full");
-  const Micros time = up_to(12_s);
+  ++outcome_.faults;
   history_.begin(Outage::disk_full, node, time);
   disk(node).set_full(true);
   scheduler.after(time, [this, node] { disk(node).set_full(false); });

@@ -185,6 +185,13 @@ void crash_with_full_disk(Combined& run) {
   run.start(node);
 }
 
+void outlast_full_disk(Combined& run) {
+  run.keep_connections();
+  run.wait(2_s);
+  run.fill_disk(run.nodes()[0], 7_s);
+  run.wait(10_s);
+}
+
 void crash_with_slow_disk(Combined& run) {
   run.disk(run.nodes()[0]).set_delay(60_ms);
   crash_repeatedly(run);

@@ -23,6 +23,7 @@ void lose_node_while_sinks_are_down(Combined& run);
 void isolate_beyond_autoclean(Combined& run);
 void reject_records_during_failover(Combined& run);
 void crash_with_full_disk(Combined& run);
+void outlast_full_disk(Combined& run);
 void crash_with_slow_disk(Combined& run);
 void stop_while_publishers_node_is_paused(Combined& run);
 void fail_over_behind_partition(Combined& run);

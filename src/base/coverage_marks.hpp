@@ -21,6 +21,7 @@ inline constexpr CoverageMark api_awaits_commit{"a publish through the API waits
 inline constexpr CoverageMark delayed_awaits_commit{"a due message keeps its row until its commit"};
 inline constexpr CoverageMark delayed_copy_stored_first{
     "a rule's delayed copy is stored before its original"};
+inline constexpr CoverageMark delayed_copy_overdue{"a rule's delayed copy keeps waiting for the disk"};
 inline constexpr CoverageMark delayed_refused{"a delayed message is refused because it is not on disk"};
 inline constexpr CoverageMark delayed_exceeds_limit{"a due message ignores the hint limit before autoclean"};
 inline constexpr CoverageMark will_refuted{"the will of a client on a running node is held back"};

@@ -58,7 +58,7 @@ class LocalNode final : public Router,
   void redispatch(const mqtt::MessagePtr&, std::string_view) override {}
   void slow_down(std::string_view, std::uint16_t) override {}
   bool retain(const mqtt::MessagePtr&, PublishToken) override { return false; }
-  void delay(const mqtt::MessagePtr&, WallMillis, PublishToken) override {}
+  void delay(const mqtt::MessagePtr&, WallMillis, PublishToken, bool) override {}
   void ask(AdmissionToken, AdmissionRequest) override {}
   void ask_more(AdmissionToken, std::string) override {}
   void withdraw(AdmissionToken) override {}

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <string>
+#include <utility>
 
 #include "base/coverage_marks.hpp"
 #include "node/cluster_status.hpp"
@@ -44,6 +45,7 @@ RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports
           log, now, takers_clocks(cluster)),
       delaying_(cluster),
       delayed_here_(store),
+      overdue_(store),
       retaining_(store) {
   tables.add(SharedTable::retained, retained_);
   tables.add(SharedTable::delayed, delayed_.rows());
@@ -68,11 +70,11 @@ void RetainedAndDelayed::undo_refuted(Wills& wills) {
 // ---------------------------------------------------------------- delayed messages
 
 void RetainedAndDelayed::handle(const DelayRequest& m, Now now) {
-  const bool taken = delayed_.add(readable_by_all(cluster_, m.message), m.due, now);
+  const bool taken = delayed_.add(readable_by_all(cluster_, m.message), m.due, now, m.admitted);
   if (m.token == 0) return;
   if (!taken) return ports_.to_worker(m.worker, DelayDone{m.token, PublishRefusal::delayed_full});
   const Duration timeout = config_.forward_ack_wait;
-  delaying_.wait({{m.worker, m.token}, store_.last(), now.mono + timeout},
+  delaying_.wait({{m.worker, m.token}, store_.last(), now.mono + timeout, m.admitted},
                  config_.forward_ack ? timeout : Duration(0), now);
 }
 
@@ -95,13 +97,26 @@ void RetainedAndDelayed::publish_delayed(const mqtt::MessagePtr& message, const 
   submissions_.submit(message, broker::Origin::delayed, done, now);
 }
 
+void RetainedAndDelayed::announce_refusal() {
+  PublishRefusal refusal = delayed_.is_full() ? PublishRefusal::delayed_full : PublishRefusal::none;
+  if (store_.failing() || !overdue_.empty()) refusal = PublishRefusal::delayed_disk;
+  if (std::exchange(announced_, refusal) != refusal)
+    tell_workers(ports_, config_.workers, DelayedRefusal{refusal});
+}
+
 bool RetainedAndDelayed::answer_waiting(Now now) {
-  delaying_.open(
-      now, [this](const Delaying& one) { delayed_here_.wait(one.publisher, one.change, one.deadline); });
-  delayed_here_.open(now, [this](const Publisher& publisher, bool durable) {
+  overdue_.open(now, [this](const Publisher& publisher, bool) {
+    ports_.to_worker(publisher.worker, DelayDone{publisher.token});
+  });
+  // Workers learn of a full table before the publisher that has filled it can send its next message.
+  announce_refusal();
+  delaying_.open(now, [this](const Delaying& one) { delayed_here_.wait(one, one.change, one.deadline); });
+  delayed_here_.open(now, [this](const Delaying& one, bool durable) {
     const PublishRefusal refusal = durable ? PublishRefusal::none : PublishRefusal::delayed_disk;
-    if (!durable) log_.mark(marks::delayed_refused);
-    ports_.to_worker(publisher.worker, DelayDone{publisher.token, refusal});
+    const bool keeps_waiting = !durable && one.admitted;
+    if (!durable) log_.mark(keeps_waiting ? marks::delayed_copy_overdue : marks::delayed_refused);
+    if (keeps_waiting) overdue_.wait(one.publisher, one.change);
+    ports_.to_worker(one.publisher.worker, DelayDone{one.publisher.token, refusal, keeps_waiting});
   });
   return false;
 }

@@ -72,6 +72,7 @@ class RetainedAndDelayed final : public ControlPart {
     Publisher publisher;
     std::uint64_t change = 0;  ///< the change number to wait for on disk
     TimePoint deadline{};
+    bool admitted = false;
   };
   struct RefutedWill {
     mqtt::MessagePtr will;  ///< null: it has deleted the topic
@@ -79,6 +80,7 @@ class RetainedAndDelayed final : public ControlPart {
   };
 
   void publish_delayed(const mqtt::MessagePtr& message, const std::string& key, Now now);
+  void announce_refusal();
   bool lacks_memory(const mqtt::Message& message) const;
 
   const Config& config_;
@@ -94,7 +96,9 @@ class RetainedAndDelayed final : public ControlPart {
   PublisherPace pace_{config_.store_commit_delay};
   Delayed delayed_;
   PeerGate<Delaying> delaying_;
-  DiskGate<Publisher> delayed_here_;  ///< replicated; waiting for the disk
+  DiskGate<Delaying> delayed_here_;  ///< replicated; waiting for the disk
+  DiskGate<Publisher> overdue_;      ///< admitted, and waiting beyond their deadlines
+  broker::PublishRefusal announced_ = broker::PublishRefusal::none;
   DiskGate<Publisher> retaining_;
   std::map<std::string, RefutedWill> refuted_;  ///< by topic, within one iteration
 };

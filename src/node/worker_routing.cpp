@@ -476,6 +476,10 @@ void WorkerRouting::handle(const PublishRequest& m, Now now) {
   if (last_chance) watch_hint_limit();
 }
 
+void WorkerRouting::handle(const DelayedRefusal& m, Now) {
+  worker_.broker.publishing().set_delayed_refusal(m.refusal);
+}
+
 void WorkerRouting::handle(const EnableWorkerAcks& m, Now) {
   worker_acks_.set_asking(m.on);
   if (m.on) worker_.ports.to_control(WorkerAcksEnabled{});

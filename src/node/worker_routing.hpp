@@ -59,6 +59,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const PublishRequest& m, Now now);
   void handle(const Retained& m, Now) { waits_.retained(m); }
   void handle(const DelayDone& m, Now) { waits_.delayed(m); }
+  void handle(const DelayedRefusal& m, Now now);
   void handle(const MembersChanged& m, Now) { complete_ = m.complete; }
   void handle(const ProcessesChanged& m, Now now);
   void handle(const PeerUp& m, Now now);

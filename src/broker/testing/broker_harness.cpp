@@ -87,7 +87,7 @@ void TestRouter::redispatch(const mqtt::MessagePtr& message, std::string_view gr
   calls_ += "redispatch " + std::string(message->payload()) + " " + std::string(group) + "\n";
 }
 
-void TestRouter::delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token) {
+void TestRouter::delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token, bool) {
   delayed.emplace_back(message, due);
   if (token != PublishToken()) unsettled_tokens_.push_back(token);
 }

@@ -58,7 +58,7 @@ class TestRouter : public Router,
   }
   // --- RetainPort
   bool retain(const mqtt::MessagePtr& message, PublishToken token) override;
-  void delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token) override;
+  void delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token, bool admitted) override;
   // --- AdmissionPort
   void ask(AdmissionToken token, AdmissionRequest request) override {
     admissions.emplace_back(token, std::move(request));

@@ -104,6 +104,7 @@ struct DelayRequest {
   Token token = 0;
   mqtt::MessagePtr message;
   WallMillis due = 0;
+  bool admitted = false;  ///< see broker::RetainPort::delay()
 };
 /// Answer to a PublishRequest with a token: the message is committed, or refused.
 struct PublishDone {
@@ -330,6 +331,11 @@ struct ExclusiveLost {
 };
 struct DelayDone {
   Token token = 0;
+  broker::PublishRefusal refusal = broker::PublishRefusal::none;
+  bool overdue = false;  ///< an admitted message still waits for the disk, and another answer follows
+};
+/// See Publishing::set_delayed_refusal().
+struct DelayedRefusal {
   broker::PublishRefusal refusal = broker::PublishRefusal::none;
 };
 /// The change of a RetainRequest is on disk, or needs no write.
@@ -559,17 +565,17 @@ struct ToWorkerIntegration {
 };
 using ToWorker =
     OneOf<SubscribeDone, RestoreWill, DescribeSession, ExpectSession, ExclusiveLost, Retained, DelayDone,
-          PeerUp, PeerDown, PeerGone, MembersChanged, ConfigChanged, MemoryChanged, WatchesChanged,
-          AccessChanged, AclChanged, AclSourcesChanged, AccessRevoked, ReviewAccess, AnswersForgotten,
-          Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone, SessionKnown, SessionExport,
-          SessionImport, SessionRelayed, SessionCaughtUp, SessionArrivalOver, SessionLeavingOver,
-          SessionTakeBack, SendFlushBarrier, CheckBinding, ClaimRefused, SnapshotSessions, SessionRestore,
-          RestoreEnd, JournalOpened, SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten,
-          EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
-          SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, KeepExpired,
-          ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, RepeatReplay, DrainGroups,
-          ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus,
-          HandOverHints, FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed,
+          DelayedRefusal, PeerUp, PeerDown, PeerGone, MembersChanged, ConfigChanged, MemoryChanged,
+          WatchesChanged, AccessChanged, AclChanged, AclSourcesChanged, AccessRevoked, ReviewAccess,
+          AnswersForgotten, Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone, SessionKnown,
+          SessionExport, SessionImport, SessionRelayed, SessionCaughtUp, SessionArrivalOver,
+          SessionLeavingOver, SessionTakeBack, SendFlushBarrier, CheckBinding, ClaimRefused, SnapshotSessions,
+          SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed, RoutesRestored, ResumeInboundQos2,
+          JournalWritten, EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn,
+          JournalBarrier, SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills,
+          KeepExpired, ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, RepeatReplay,
+          DrainGroups, ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues,
+          TrimSurplus, HandOverHints, FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed,
           ToWorkerIntegration, ToWorkerQueues, ToWorkerStreams, CommandsDone>;
 
 }  // namespace meshmq::node

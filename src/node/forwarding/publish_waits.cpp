@@ -39,6 +39,7 @@ void PublishWaits::retained(const Retained& m) {
 void PublishWaits::delayed(const DelayDone& m) {
   const auto it = pending_.find(m.token);
   MESHMQ_ASSERT(it != pending_.end() && it->second.delayed != 0, "a publish waits for its delayed messages");
+  if (m.overdue) return worker_.broker.publishing().overdue(broker::PublishToken(m.token), m.refusal);
   --it->second.delayed;
   if (it->second.commits != 0) worker_.log.mark(marks::delayed_copy_stored_first);
   if (m.refusal != broker::PublishRefusal::none) it->second.refusal = m.refusal;

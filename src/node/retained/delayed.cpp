@@ -69,8 +69,8 @@ Delayed::Delayed(const Config& config, Write write, Logger log, Now started, Tak
   };
 }
 
-bool Delayed::add(const mqtt::MessagePtr& message, WallMillis due, Now now) {
-  if (config_.delayed_max != 0 && size() >= config_.delayed_max) {
+bool Delayed::add(const mqtt::MessagePtr& message, WallMillis due, Now now, bool admitted) {
+  if (is_full() && !admitted) {
     log_.about({message->publisher(), {}, message->topic()}, LogLevel::warning,
                "Delayed message of client '{}' for '{}' rejected: there are {}, "
                "module.delayed.max_delayed_messages is {}",

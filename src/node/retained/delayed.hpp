@@ -55,8 +55,9 @@ class Delayed {
 
   LwwRows& rows() { return rows_; }
 
-  /// False: the limit is reached.
-  bool add(const mqtt::MessagePtr& message, WallMillis due, Now now);
+  /// False: the limit is reached. An `admitted` message may exceed it.
+  bool add(const mqtt::MessagePtr& message, WallMillis due, Now now, bool admitted = false);
+  bool is_full() const { return config_.delayed_max != 0 && size() >= config_.delayed_max; }
   /// Publishes the messages that are due. `running_nodes` is sorted and includes this node; `alone`: there
   /// are no other members. Call at least every second.
   /// `outdated`: the rows may lack recent deletions, so whatever a peer may have published has to wait.

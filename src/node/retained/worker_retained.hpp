@@ -20,9 +20,10 @@ class WorkerRetained final : public broker::RetainPort {
     worker_.ports.to_control(RetainRequest{message, worker_.self, waits});
     return waits != 0;
   }
-  void delay(const mqtt::MessagePtr& message, WallMillis due, broker::PublishToken token) override {
+  void delay(const mqtt::MessagePtr& message, WallMillis due, broker::PublishToken token,
+             bool admitted) override {
     if (token.value != 0) on_delay_(token.value);
-    worker_.ports.to_control(DelayRequest{worker_.self, token.value, message, due});
+    worker_.ports.to_control(DelayRequest{worker_.self, token.value, message, due, admitted});
   }
 
  private:

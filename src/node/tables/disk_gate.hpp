@@ -20,6 +20,7 @@ class DiskGate {
   void wait(Ticket ticket, std::uint64_t change, TimePoint deadline = TimePoint::max()) {
     waiting_.push_back({std::move(ticket), change, deadline});
   }
+  bool empty() const { return waiting_.empty(); }
   /// Calls pass(ticket, durable) for each ticket that has finished waiting, in order of arrival.
   template <class Pass>
   void open(Now now, Pass&& pass) {

@@ -63,8 +63,12 @@ PublishRefusal Publishing::storage_refusal(const PublishTarget& target) const {
   return hints_full ? PublishRefusal::hints_full : PublishRefusal::none;
 }
 
+void Publishing::count_store_refusal(PublishRefusal why) {
+  if (why != PublishRefusal::hook_failed && why != delayed_refusal_) ++world_.metrics.session_store_refused;
+}
+
 Verdict Publishing::refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why) {
-  if (why != PublishRefusal::hook_failed) ++world_.metrics.session_store_refused;
+  count_store_refusal(why);
   if (channel.version != mqtt::Version::v5)
     return Fatal{mqtt::ReasonCode::quota_exceeded, to_string(why), CloseReason::limit};
   const auto type =

@@ -191,7 +191,7 @@ RouteResult Publishing::delay(const mqtt::MessagePtr& message, WallMillis due, P
                               const Entry& entry) {
   ++world_.metrics.messages_delayed;
   world_.node.retained.delay(with_publisher_attributes(message, entry.client(*message).attributes), due,
-                             token);
+                             token, entry.admitted);
   return {.matched = true, .settled = token == PublishToken()};
 }
 
@@ -314,7 +314,7 @@ Channel* Publishing::refused(PublishToken token, PublishRefusal why) {
   return nullptr;
 }
 
-void Publishing::overdue(PublishToken token) {
+void Publishing::overdue(PublishToken token, PublishRefusal why) {
   const AckTokens::Target* target = tokens_.find(token);
   if (target == nullptr) return;
   const Channel* channel = world_.channels.find(target->conn, target->generation);
@@ -325,7 +325,7 @@ void Publishing::overdue(PublishToken token) {
   // An inbound QoS 2 record that has been routed cannot be refused: a client that misses the refusal would
   // cause it to be routed again.
   if (!can_hear || unsettled_.contains(token)) return tokens_.set_aside(token);
-  (void)refused(token, PublishRefusal::session_store);
+  (void)refused(token, why);
 }
 
 void Publishing::resume_publishers(std::uint32_t bottleneck) {

@@ -8,6 +8,7 @@
 #include "broker/channel/publish/publishing.hpp"
 #include "broker/contract/queues/lane_name.hpp"
 #include "broker/session/older_nodes.hpp"
+#include "topic/delayed_topic.hpp"
 
 namespace meshmq::broker {
 
@@ -76,13 +77,14 @@ RouteResult Publishing::emit(const RuleOutputs& outputs, PublishToken token, Now
       add_result(sum, enqueue_record(output, own, now));
     } else {
       const auto held = hooking_ != nullptr ? hooking_->hold_output(output, own, of_will, now) : std::nullopt;
-      add_result(sum, held ? *held : republish(output, own, now));
+      add_result(sum, held ? *held : republish(output, own, !of_will, now));
     }
   }
   return sum;
 }
 
-RouteResult Publishing::republish(const mqtt::MessagePtr& message, PublishToken token, Now now) {
+RouteResult Publishing::republish(const mqtt::MessagePtr& message, PublishToken token, bool admitted,
+                                  Now now) {
   PublishTarget target{message->topic()};
   if (!checks_.take_delay(target, now)) {
     world_.log.warning("message of '{}' dropped: '{}' is not a valid delayed topic, or is reserved",
@@ -93,7 +95,8 @@ RouteResult Publishing::republish(const mqtt::MessagePtr& message, PublishToken 
   if (!target.due) return enter(message, {}, token, {.seen_by_rules = true}, now);
   mqtt::MessageParts parts = message->parts();
   parts.topic = target.topic;
-  return enter(mqtt::Message::make(parts), target.due, token, {}, now);
+  return enter(mqtt::Message::make(parts), target.due, token,
+               {.admitted = admitted && token != PublishToken()}, now);
 }
 
 // ---------------------------------------------------------------- records
@@ -137,10 +140,14 @@ PublishRefusal Publishing::lane_refusal(std::string_view lane) const {
   return storage_refusal(PublishTarget{lane});
 }
 
-PublishRefusal Publishing::storage_refusal(const RuleOutputs& outputs) const {
+PublishRefusal Publishing::storage_refusal(const RuleOutputs& outputs, bool was_delayed) const {
+  bool has_place = was_delayed && delayed_refusal_ == PublishRefusal::delayed_full;
   for (const mqtt::MessagePtr& output : outputs) {
     if (output->qos() == mqtt::QoS::at_most_once) continue;
     const std::string_view topic = output->topic();
+    if (delayed_refusal_ != PublishRefusal::none && world_.config.delayed && topic::is_delayed(topic) &&
+        !std::exchange(has_place, false))
+      return delayed_refusal_;
     const PublishRefusal why = is_lane(topic) ? lane_refusal(topic) : storage_refusal(PublishTarget{topic});
     if (why != PublishRefusal::none) return why;
   }
@@ -149,7 +156,7 @@ PublishRefusal Publishing::storage_refusal(const RuleOutputs& outputs) const {
 
 /// The rules are evaluated in advance, so that only those publishers are refused who feed a full sink.
 PublishRefusal Publishing::storage_refusal(const PublishTarget& target, mqtt::MessageParts parts,
-                                           const Session* publisher) const {
+                                           const Session* publisher, bool was_delayed) const {
   const PublishRefusal why = storage_refusal(target);
   const Events& events = world_.observation.events;
   if (why != PublishRefusal::none || target.due || !events.wants(mqtt::EventKind::message_publish))
@@ -159,7 +166,7 @@ PublishRefusal Publishing::storage_refusal(const PublishTarget& target, mqtt::Me
   RuleOutputs outputs;
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   events.rules().predict(publish_event(*message, Entry{publisher}.client(*message)), outputs);
-  return storage_refusal(outputs);
+  return storage_refusal(outputs, was_delayed);
 }
 
 }  // namespace meshmq::broker

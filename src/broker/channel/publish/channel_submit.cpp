@@ -42,8 +42,9 @@ void Publishing::submit_now(mqtt::MessageParts parts, Origin origin, Completion 
   const bool acknowledged = parts.qos != mqtt::QoS::at_most_once;
   // A will cannot be sent again, and there is only one for each connection.
   if (acknowledged && origin != Origin::will) {
-    if (const PublishRefusal why = storage_refusal(target, parts, nullptr); why != PublishRefusal::none) {
-      ++world_.metrics.session_store_refused;
+    const PublishRefusal why = storage_refusal(target, parts, nullptr, origin == Origin::delayed);
+    if (why != PublishRefusal::none) {
+      count_store_refusal(why);
       return done(why);
     }
   }

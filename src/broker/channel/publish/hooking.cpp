@@ -5,6 +5,7 @@
 
 #include "broker/contract/messages/publisher_attributes.hpp"
 #include "broker/contract/messages/topic_check.hpp"
+#include "topic/delayed_topic.hpp"
 
 namespace meshmq::broker {
 
@@ -268,8 +269,11 @@ void Hooking::publish_output(const HeldOutput& held, std::string_view topic, con
   // It has lost its place in its sequence, but keeps its ID: after a crash, the rule makes the same one.
   parts.sequenced = parts.qos == mqtt::QoS::at_most_once;
   if (parts.sequenced) parts.id = world_.next_message_id();
+  // A delay that the hook has added was unknown when the original was accepted.
+  const bool admitted = !held.of_will && topic::is_delayed(held.original->topic());
   (void)publishing_.republish(mqtt::Message::make(parts),
-                              parts.qos == mqtt::QoS::at_most_once ? PublishToken() : held.token, now);
+                              parts.qos == mqtt::QoS::at_most_once ? PublishToken() : held.token, admitted,
+                              now);
 }
 
 /// Servers correlate hooks by message ID. But an overtaken message has no place in its sequence, so a moving

@@ -62,7 +62,7 @@ class Publishing {
   Channel* refused(PublishToken token, PublishRefusal why);
   /// The message was not written in time. MQTT 5 clients are told so; MQTT 3 cannot report it and keeps
   /// waiting.
-  void overdue(PublishToken token);
+  void overdue(PublishToken token, PublishRefusal why = PublishRefusal::session_store);
   /// Routes a message again, with its original id, that the node was routing when it crashed.
   void resume_inbound_qos2(InboundQos2Record qos2_record, Now now);
   /// Writes a replica's record together with its packet id, which a crash must not leave on disk alone.
@@ -75,6 +75,8 @@ class Publishing {
   void set_full_queues(const std::vector<std::string>& filters, bool here);
   /// While this is set, Router::lacks_room_for_hints() is checked for each QoS 1 and 2 message.
   void set_hints_near_limit(bool near) { hints_near_limit_ = near; }
+  /// Why no delayed message can be stored. Messages that a rule would delay are refused before they are routed.
+  void set_delayed_refusal(PublishRefusal why) { delayed_refusal_ = why; }
   OlderNodes& older_nodes() { return older_nodes_; }
   /// The journal has wills or QoS 2 messages that a restart would route a second time.
   bool has_unsettled_records() const { return !unsettled_.empty(); }
@@ -114,8 +116,9 @@ class Publishing {
   Verdict reject_hooked(Channel& channel, const mqtt::Publish& packet, bool failed, Now now);
   /// Publishes a message whose connection has ended.
   void accept_orphan(const mqtt::Message& message, const PublishTarget& target, Now now);
-  /// Publishes a message of a rule or a bridge. Rules have already seen it.
-  RouteResult republish(const mqtt::MessagePtr& message, PublishToken token, Now now);
+  /// Publishes a message of a rule or a bridge. Rules have already seen it. `admitted`: its original has
+  /// passed storage_refusal().
+  RouteResult republish(const mqtt::MessagePtr& message, PublishToken token, bool admitted, Now now);
   /// The rest of submit(). `former` may be null.
   void submit_now(mqtt::MessageParts parts, Origin origin, Completion done, KeptId kept,
                   const FormerClient* former, Now now);
@@ -127,6 +130,7 @@ class Publishing {
   struct Entry {
     const Session* publisher = nullptr;  ///< nullptr: not a client of this worker
     bool seen_by_rules = false;
+    bool admitted = false;                          ///< see RetainPort::delay()
     const topic::Attributes* attributes = nullptr;  ///< of a publisher without a session here
     const FormerClient* former = nullptr;
 
@@ -193,9 +197,12 @@ class Publishing {
 
   // --- channel_full_queues.cpp
   Verdict refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why);
+  void count_store_refusal(PublishRefusal why);
 
   /// Whether some queue or buffer is at its bound.
-  bool may_refuse() const { return full_queues_ || hints_near_limit_ || held_bytes_ != 0; }
+  bool may_refuse() const {
+    return full_queues_ || hints_near_limit_ || held_bytes_ != 0 || delayed_refusal_ != PublishRefusal::none;
+  }
 
   // --- channel_rules.cpp
   struct HeldRecord {
@@ -207,10 +214,11 @@ class Publishing {
   RouteResult emit(const RuleOutputs& outputs, PublishToken token, Now now, bool of_will = false);
   RouteResult enqueue_record(const mqtt::MessagePtr& record, PublishToken token, Now now);
   PublishRefusal lane_refusal(std::string_view lane) const;
-  PublishRefusal storage_refusal(const RuleOutputs& outputs) const;
+  /// `was_delayed`: the original leaves the table of delayed messages, so one copy can take its place.
+  PublishRefusal storage_refusal(const RuleOutputs& outputs, bool was_delayed = false) const;
   /// Includes what the rules would make of the message.
   PublishRefusal storage_refusal(const PublishTarget& target, mqtt::MessageParts parts,
-                                 const Session* publisher) const;
+                                 const Session* publisher, bool was_delayed = false) const;
 
   // --- channel_submit.cpp
   struct Submitted {
@@ -232,6 +240,7 @@ class Publishing {
   AckTokens tokens_;
   std::unique_ptr<topic::TopicTable<PublishRefusal>> full_queues_;
   bool hints_near_limit_ = false;
+  PublishRefusal delayed_refusal_ = PublishRefusal::none;
   std::uint32_t wills_published_ = 0;
   std::unordered_map<PublishToken, Submitted> submitted_;
   RuleOutputs outputs_;                                               ///< scratch
