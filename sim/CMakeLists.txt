@@ -101,3 +101,6 @@ meshmq_sim_test(rights SEEDS 100 OPTIONS --rights)
 # A subscription made during a partition misses the other side's messages, as documented. History ends that partition
 # when the subscriber's node crashes, although the nodes have not met since.
 meshmq_sim_failure(known_combined_688 ": 8 violations.* d8 .second filter. never receives 173 " --combined --seed 688)
+# After a stop of all nodes, one serves alone and gives a client a second session. The merge repeats a message whose
+# PUBREC the first session has missed, and graceful stops excuse no duplicate.
+meshmq_sim_failure(known_combined_3697 ": 1 violations.* d3 receives 39 twice " --combined --seed 3697)

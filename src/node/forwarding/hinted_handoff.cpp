@@ -303,7 +303,7 @@ void HintedHandoff::expire_unsent(const std::string& node, Now now) {
   }
 }
 
-/// Routes are stale when a node fails, and again when it returns. In between, the messages of the first period
+/// Routes are stale when a node fails, and again when it returns. In between, the hints of the first period
 /// join the ordinary backlog as far as they fit, so the total stays within twice the limit.
 std::size_t HintedHandoff::unrouted_bytes_max(const std::string& node) const {
   const std::size_t bytes = std::max(outboxes_.bytes(node), guaranteed_bytes(node));

@@ -10,7 +10,8 @@ LIMIT = "module.delayed.max_delayed_messages"
 class DelayedCopies(SceneTest):
     def setUp(self):
         super().setUp()
-        self.node = self.scene.node(settings={LIMIT: 1}).start()
+        self.node = self.scene.node().start()
+        self.node.ctl("conf", "set", f"{LIMIT}=1")
         action = {"name": "republish", "params": {"target_topic": "$delayed/600/copy", "target_qos": 1}}
         self.node.ctl("rules", "create", 'SELECT * FROM "in/rule"', json.dumps([action]))
         self.reader = self.node.client("reader", clean=False)
@@ -30,7 +31,7 @@ class DelayedCopies(SceneTest):
         publisher.wait_closed()
         self.assertEqual(self.node.client("five", version=5).puback_code("in/rule", "refused"), 0x97)
         self.assertEqual(self.stored(), 1)
-        self.node.ctl("conf", "set", LIMIT, "2")
+        self.node.ctl("conf", "set", f"{LIMIT}=2")
         self.node.client("publisher", clean=False).publish("in/rule", "second", qos=2)
         self.assert_received(["first", "second"])
         self.assertEqual(self.stored(), 2)

@@ -75,7 +75,7 @@ class Publishing {
   void set_full_queues(const std::vector<std::string>& filters, bool here);
   /// While this is set, Router::lacks_room_for_hints() is checked for each QoS 1 and 2 message.
   void set_hints_near_limit(bool near) { hints_near_limit_ = near; }
-  /// Why no delayed message can be stored. Messages that a rule would delay are refused before they are routed.
+  /// Why no delayed message can be stored. Messages that a rule would delay are refused before routing.
   void set_delayed_refusal(PublishRefusal why) { delayed_refusal_ = why; }
   OlderNodes& older_nodes() { return older_nodes_; }
   /// The journal has wills or QoS 2 messages that a restart would route a second time.
