@@ -28,7 +28,8 @@ class StreamSubscriptions {
 
   virtual ~StreamSubscriptions() = default;
 
-  /// The names that the ACL must allow for a subscription. The list is empty if the filter is invalid, and absent if the subscription is an ordinary one.
+  /// The names that the ACL must allow for a subscription. The list is empty if the filter is invalid, and
+  /// absent if the subscription is an ordinary one.
   virtual std::optional<std::vector<std::string>> acl_subjects(Session& session,
                                                                std::string_view subscription) = 0;
   /// Appends the ACL subjects of all readers of the connection.
@@ -36,7 +37,8 @@ class StreamSubscriptions {
 
   /// Must precede each subscription that a client requests, in case it names a deleted stream.
   virtual void note_request(Session& session, std::string_view subscription) = 0;
-  /// Adds a reader for a subscription whose acl_subjects() were allowed. Unless the reader is refused, confirm() must follow.
+  /// Adds a reader for a subscription whose acl_subjects() were allowed. Unless the reader is refused,
+  /// confirm() must follow.
   virtual Outcome subscribe(Channel& channel, std::string_view subscription, SubscriptionOptions options,
                             mqtt::UserProperties properties) = 0;
   /// Whether the stream has yet to respond. If so, `retry` is called on the response or when the reader ends.

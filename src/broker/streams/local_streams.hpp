@@ -41,7 +41,8 @@ class LocalStreams final : public StreamAppender {
   }
 
   void append(Session& lane, Outgoing outgoing, Now now) override;
-  /// Returns the stream if its lane is here and may be served. The pointer is valid during one call into the broker.
+  /// Returns the stream if its lane is here and may be served. The pointer is valid during one call into the
+  /// broker.
   LocalStream* find(const std::string& lane, Now now);
   /// Makes the next work() look at the lane.
   void wake(std::string_view lane);

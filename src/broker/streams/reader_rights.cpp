@@ -25,7 +25,8 @@ Judgment ReaderRights::message(World& world, Channel& channel, std::string_view 
     return Judgment::denied;
   const Judgment judgment = world.access.judge(channel, AclAction::subscribe, topic, {qos_});
   if (judgment != Judgment::unknown || !asks_per_topic(channel)) return judgment;
-  // A backend that is queried per topic decides only on the filter. Later ACL rules can still exclude this topic.
+  // A backend that is queried per topic decides only on the filter. Later ACL rules can still exclude this
+  // topic.
   const ClientAclPtr rules = world.access.read_acl(channel);
   const bool is_excepted = rules->may_subscribe(filter_, {qos_}) && !rules->may_subscribe(topic, {qos_});
   return is_excepted ? Judgment::denied : Judgment::allowed;

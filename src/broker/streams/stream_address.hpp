@@ -22,8 +22,8 @@ std::optional<StreamAddress> parse_stream_address(std::string_view subscription)
 /// The first time to read: `earliest`, Unix microseconds, or a negative duration. `latest` is `stream_end`.
 std::optional<StreamTime> parse_stream_offset(std::string_view text, WallMillis now);
 
-/// A reader's filter with its mountpoint. Returns nothing if the filter is invalid, or matches a topic that `stream_filter`
-/// does not.
+/// A reader's filter with its mountpoint. Returns nothing if the filter is invalid, or matches a topic that
+/// `stream_filter` does not.
 std::optional<std::string> filter_within_stream(std::string_view stream_filter,
                                                 std::optional<std::string_view> wanted,
                                                 std::string_view mountpoint);

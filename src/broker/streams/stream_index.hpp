@@ -12,8 +12,8 @@
 
 namespace meshmq::broker {
 
-/// The index has ten bytes per message, in the order of time. A topic is reduced to three short hashes: of the first two
-/// levels that vary within the stream, and of the rest. Thread rule: one owner.
+/// The index has ten bytes per message, in the order of time. A topic is reduced to three short hashes: of
+/// the first two levels that vary within the stream, and of the rest. Thread rule: one owner.
 class StreamIndex {
  public:
   /// One selection examines about this many entries at most.

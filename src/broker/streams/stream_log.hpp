@@ -13,9 +13,9 @@
 
 namespace meshmq::broker {
 
-/// A log lasts for one epoch, from the lane's arrival until its departure. The log appends at once, but can be read and
-/// trimmed only after it has indexed the rows that the lane brought along. Rationale: ADR 40. Thread rule:
-/// one owner.
+/// A log lasts for one epoch, from the lane's arrival until its departure. The log appends at once, but can
+/// be read and trimmed only after it has indexed the rows that the lane brought along. Rationale: ADR 40.
+/// Thread rule: one owner.
 class StreamLog {
  public:
   StreamLog(World& world, Session& lane, Now now);

@@ -12,8 +12,8 @@ namespace meshmq::broker {
 class Closing;
 
 /// Deleting a stream disconnects its readers. Most subscribe again at once, and get an ordinary subscription
-/// that would stay silent for ever. They are therefore disconnected once more when the stream is declared again.
-/// Thread rule: one owner.
+/// that would stay silent for ever. They are therefore disconnected once more when the stream is declared
+/// again. Thread rule: one owner.
 class WaitingReaders {
  public:
   WaitingReaders(World& world, Closing& closing) : world_(world), closing_(closing) {}

@@ -54,7 +54,8 @@ class StreamDeclarations {
   QueueTable table_;
   std::set<std::string> used_names_;  ///< includes the names of deleted streams
   mutable broker::StreamCatalogPtr catalog_;
-  /// A configured definition is written once, so that nodes with different files do not overwrite each other for ever.
+  /// A configured definition is written once, so that nodes with different files do not overwrite each other
+  /// for ever.
   std::map<std::string, broker::StreamDefinition> applied_;
 };
 

@@ -9,9 +9,9 @@
 
 namespace meshmq::node {
 
-/// On a short disk, streams stop growing and make room for other backlogs. Beyond that, they give up only what
-/// the disk lacks, and only if that ends the shortage. Trimming frees space after a compaction, so the bytes
-/// that were trimmed count as free until then. Thread rule: one owner.
+/// On a short disk, streams stop growing and make room for other backlogs. Beyond that, they give up only
+/// what the disk lacks, and only if that ends the shortage. Trimming frees space after a compaction, so the
+/// bytes that were trimmed count as free until then. Thread rule: one owner.
 class DiskAllowance {
  public:
   /// Below this free space, streams store no new messages.
