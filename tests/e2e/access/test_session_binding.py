@@ -58,6 +58,15 @@ class Binding(SceneTest):
             same_user.disconnect()
         self.resume(second)
 
+    def test_two_joining_nodes_bring_sessions_of_the_same_id(self):
+        seed, older, newer = [self.scene.node(settings=BOUND).start() for _ in range(3)]
+        leave_backlog(older)
+        intruder = newer.client("ingest", 5, username="device", clean=False)
+        for node in older, newer:
+            node.ctl("cluster", "join", seed.name)
+        intruder.wait_closed()
+        self.resume(seed)
+
     def test_the_owner_moves_and_stays_connected(self):
         nodes = self.scene.cluster(3, settings=BOUND)
         leave_backlog(nodes[0])

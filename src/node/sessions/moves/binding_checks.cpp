@@ -48,12 +48,20 @@ void BindingChecks::postpone_clean_start(const std::string& client_id) {
       std::max(it->second.void_before, moves_.directory().exchange_void_before(client_id, 0));
 }
 
+bool BindingChecks::knows_all_rows() const {
+  return is_in_sync() && ports_.everybody_runs() && !ports_.rows_are_missing();
+}
+
+bool BindingChecks::has_oldest_session(const std::string& client_id) const {
+  const auto holders = moves_.directory().holders(client_id);
+  return knows_all_rows() && !holders.empty() && ports_.node_of(holders.back().slot).empty();
+}
+
 bool BindingChecks::is_unchecked(const std::string& client_id, Now now) {
   if (!brought_.contains(client_id)) return false;
   if (moves_.has_session(client_id) && !moves_.is_leaving(client_id)) {
     if (moves_.directory().table().is_contested(moves_.key_of(client_id))) return true;
-    const bool knows_all = is_in_sync() && ports_.everybody_runs() && !ports_.rows_are_missing();
-    if (!knows_all) return now.mono < joined_at_ + directory_sync_wait;
+    if (!knows_all_rows()) return now.mono < joined_at_ + directory_sync_wait;
   }
   brought_.erase(client_id);
   return false;
@@ -167,7 +175,8 @@ void BindingChecks::handle(const BindingChecked& m, Now now) {
     it->second.awaits_reply = false;
     return advance(it, now);
   }
-  if (is_unchecked(m.client_id, now)) binding = Binding::unsettled;
+  // The checks of newer sessions wait for the oldest, which has none to be checked against.
+  if (is_unchecked(m.client_id, now) && !has_oldest_session(m.client_id)) binding = Binding::unsettled;
   if (m.node.empty()) return replied(m.node, m.request, binding, now);
   std::string reply;
   ByteWriter w(reply);

@@ -59,6 +59,8 @@ class BindingChecks {
   using Checks = std::map<std::uint64_t, Check>;
 
   Checks::iterator add(BoundClaim request, Now now);
+  bool knows_all_rows() const;
+  bool has_oldest_session(const std::string& client_id) const;
   bool may_merge(const std::string& client_id, Now now);
   void end_merge_check(Checks::iterator it, std::optional<broker::ClaimFailure> failure);
   void forget_uncontested();
