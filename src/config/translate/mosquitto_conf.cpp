@@ -292,6 +292,9 @@ class MosquittoReader {
       const auto flag = flag_of(line);
       read.value = flag.value_or(false) ? "true" : "false";
     }
+    // Each of these lines allows one more origin.
+    if (read.word == "websockets_origin" && listener().options.find(read.word) != nullptr)
+      read.value = listener().options.value(read.word) + "," + read.value;
     const bool own = option.of == Of::listener || (option.of == Of::access && result_.per_listener);
     (own ? listener().options : result_.options).set(read);
   }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <iterator>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -81,6 +82,20 @@ std::string with_port(const std::string& host, const std::string& port) {
   return fmt::format(fmt::runtime(host.find(':') != std::string::npos ? "[{}]:{}" : "{}:{}"), host, port);
 }
 
+MosquittoSettings::value_type anonymous_setting(const char* value) {
+  return {"allow_anonymous", value};
+}
+
+/// An option that mosquitto enforces with the TLS fields of a version 2 PROXY header; null if there is none.
+const MosquittoLine* proxied_tls_requirement(const MosquittoOptions& listener) {
+  const MosquittoLine* version = listener.find("enable_proxy_protocol");
+  if (version == nullptr || version->value == "1") return nullptr;
+  for (const char* word : {"require_certificate", "proxy_protocol_v2_require_tls"}) {
+    if (listener.says(word)) return listener.find(word);
+  }
+  return nullptr;
+}
+
 class MosquittoTranslator {
  public:
   MosquittoTranslator(MosquittoConf conf, const ReadText& read, const Machine& machine)
@@ -153,6 +168,7 @@ class MosquittoTranslator {
     if (!listener.host.empty() && listener.options.value("protocol") == "websockets")
       note(listener.line,
            "mosquitto 2.0 serves WebSocket on all addresses regardless; MeshMQ binds only this one");
+    note_certificates(listener.options);
     const std::string zone = zone_of(listener);
     for (const std::string& where : addresses_of(listener)) {
       const std::string key = fmt::format("listener.{}.{}", kind_of(listener), next_name());
@@ -160,6 +176,14 @@ class MosquittoTranslator {
       set(key + ".zone", zone);
       for (const auto& [name, value] : settings) set(fmt::format("{}.{}", key, name), value);
     }
+  }
+
+  void note_certificates(const MosquittoOptions& own) {
+    if (!own.says("use_identity_as_username") || has_psk(own)) return;
+    note(*own.find("use_identity_as_username"),
+         has_tls(own)
+             ? "a client whose certificate has no common name can claim any username; mosquitto refuses it"
+             : "this has no effect without certfile, so clients keep the usernames that they send");
   }
 
   /// external, external2, ...
@@ -179,14 +203,33 @@ class MosquittoTranslator {
     add_limits(listener.options, settings);
     const auto known =
         std::find_if(zones_.begin(), zones_.end(), [&](const auto& zone) { return zone.second == settings; });
-    if (known != zones_.end()) return known->first;
     std::string name = zones_.empty() ? "external" : fmt::format("external{}", names_ + 1);
-    zones_.emplace_back(name, std::move(settings));
+    if (known != zones_.end()) name = known->first;
+    if (std::ranges::count(settings, anonymous_setting("true")) != 0) defer_anonymous_access(listener, name);
+    if (known == zones_.end()) zones_.emplace_back(name, std::move(settings));
     return name;
+  }
+
+  /// Until the users are imported, an anonymous client could claim a user's name and ACL rules.
+  /// Only write_zones() disables the access, so that listeners that never allow it get another zone.
+  void defer_anonymous_access(const MosquittoListener& listener, const std::string& zone) {
+    const MosquittoOptions& access = access_of(listener);
+    if (has_tls(listener.options) && names_by_certificate(listener.options)) return;
+    if (access.find("password_file") == nullptr || access.find("acl_file") == nullptr) return;
+    deferred_zones_.insert(zone);
+    danger(*access.find("allow_anonymous"),
+           fmt::format("zone.{}.allow_anonymous is false until the users are imported: set it to true after "
+                       "`meshmq_ctl data import`. Anyone can then claim a username that has no password, and "
+                       "gets its ACL rules",
+                       zone));
   }
 
   /// Access settings that are equal in all zones are written once.
   void write_zones() {
+    for (auto& [name, settings] : zones_) {
+      if (deferred_zones_.contains(name))
+        std::ranges::replace(settings, anonymous_setting("true"), anonymous_setting("false"));
+    }
     const auto common = [&](const std::pair<std::string, std::string>& setting) {
       return setting.first == "allow_anonymous" &&
              std::all_of(zones_.begin(), zones_.end(), [&](const auto& zone) {
@@ -227,13 +270,6 @@ class MosquittoTranslator {
     }
     if (anonymous && !certified && users)
       note(*access.find("allow_anonymous"), "a client with an unknown username is also treated as anonymous");
-    // Until the users are imported, an anonymous client could claim a user's name and ACL rules.
-    if (anonymous && !certified && users && rules) {
-      danger(*access.find("allow_anonymous"),
-             "anonymous access is disabled until the users are imported: set it to true after `meshmq_ctl "
-             "data import`");
-      anonymous = false;
-    }
     settings.emplace_back("allow_anonymous", anonymous || certified ? "true" : "false");
     return settings;
   }
@@ -258,6 +294,8 @@ class MosquittoTranslator {
                      "it served an HTTP API; MeshMQ's API is at dashboard.listener.http");
     if (const MosquittoLine* device = own.find("bind_interface"))
       return lockout(*device, "specify an address of that interface instead");
+    if (const MosquittoLine* requirement = proxied_tls_requirement(own))
+      return lockout(*requirement, "the load balancer must enforce this instead (docs/migrate/mosquitto.md)");
     if (has_psk(own) && access.find("psk_file") == nullptr)
       return lockout(*own.find("psk_hint"), "psk_file is not set");
     if (const MosquittoLine* rules = access.find("acl_file"); rules != nullptr) {
@@ -466,6 +504,7 @@ class MosquittoTranslator {
   PluginSettings plugin_;
   Translation result_;
   std::vector<std::pair<std::string, MosquittoSettings>> zones_;
+  std::set<std::string> deferred_zones_;  ///< their anonymous access waits for the import of the users
   std::size_t names_ = 0;
   std::string rules_;  ///< acl_file of the node
   std::string users_;  ///< password_file of the node

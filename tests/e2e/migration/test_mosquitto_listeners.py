@@ -1,0 +1,54 @@
+"""The translation drops no restriction of a mosquitto listener silently."""
+
+from harness import SceneTest, main
+from migration.test_mosquitto_2_1 import translate
+from mqtt_client import Client, MqttError
+from support import beside_mosquitto
+
+OPEN = "listener 1883\nallow_anonymous true\n"
+
+
+class Listeners(SceneTest):
+    def test_a_requirement_on_the_proxy_header_closes_the_listener(self):
+        for option in "require_certificate", "proxy_protocol_v2_require_tls":
+            for version, value, closed in (2, "true", True), (2, "false", False), (1, "true", False):
+                with self.subTest(option=option, version=version, value=value):
+                    done = translate(self.scene, f"{OPEN}enable_proxy_protocol {version}\n{option} {value}\n")
+                    self.assertEqual("access.0 = deny all" in done.stdout, closed, done.stdout)
+                    self.assertEqual(done.returncode, int(closed), done.stderr)
+                    if closed:
+                        self.assertRegex(done.stderr, f"!!!! .*{option} true")
+
+    def test_unverified_usernames_are_noted(self):
+        for text, note in (
+            ("use_identity_as_username true\n", "no effect without certfile"),
+            ("use_identity_as_username true\ncertfile /c\nkeyfile /k\ncafile /a\n", "has no common name"),
+            ("password_file /users\nacl_file /dev/null\n", "gets its ACL rules"),
+        ):
+            with self.subTest(note):
+                self.assertIn(note, translate(self.scene, OPEN + text).stderr)
+
+    def test_deferred_anonymous_access_opens_only_its_listener(self):
+        text = "password_file /users\nacl_file /dev/null\nlistener 1883\nlistener_allow_anonymous true\nlistener 1884\n"
+        done = translate(self.scene, text)
+        node = beside_mosquitto.SideBySide.start(self, self.scene.host(), done.stdout)
+
+        def connect(port):
+            with node.host.connect("127.0.0.1", port) as connection:
+                Client(connection, "anonymous", 5).connect()
+
+        self.assertRaisesRegex(MqttError, "CONNACK 0x87", connect, 1883)
+        node.ctl("conf", "set", "zone.external.allow_anonymous=true")
+        connect(1883)
+        self.assertRaisesRegex(MqttError, "CONNACK 0x87", connect, 1884)
+        self.assertIn("zone.external.allow_anonymous is false", done.stderr)
+
+    def test_each_listener_keeps_all_its_origins(self):
+        first = "listener 9001\nprotocol websockets\nwebsockets_origin https://a\nwebsockets_origin https://b\n"
+        done = translate(self.scene, first + "listener 9002\nprotocol websockets\nwebsockets_origin https://c\n")
+        self.assertIn("listener.ws.external.check_origins = https://a,https://b\n", done.stdout)
+        self.assertIn("listener.ws.external2.check_origins = https://c\n", done.stdout)
+
+
+if __name__ == "__main__":
+    main()
