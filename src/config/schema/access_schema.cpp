@@ -429,6 +429,8 @@ constexpr Key access_table[] = {
      allow_anonymous,
      {},
      anonymous_words},
+    {"zone.*.refuse_unknown_usernames", Type::flag, new_clients, "off",
+     "Limit anonymous access to clients without a username", zone_access<&B::refuse_unknown_usernames>},
     {"zone.*.enable_ban", Type::flag, new_clients, "on", "Enforce bans for the clients of this zone",
      zone_access<&B::enable_ban>},
     {"flapping_detect_policy", Type::flapping, at_once, "30, 1m, 5m",

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <iterator>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -80,10 +79,6 @@ std::optional<std::string> duration_of(std::string_view text) {
 
 std::string with_port(const std::string& host, const std::string& port) {
   return fmt::format(fmt::runtime(host.find(':') != std::string::npos ? "[{}]:{}" : "{}:{}"), host, port);
-}
-
-MosquittoSettings::value_type anonymous_setting(const char* value) {
-  return {"allow_anonymous", value};
 }
 
 /// An option that mosquitto enforces with the TLS fields of a version 2 PROXY header; null if there is none.
@@ -203,33 +198,14 @@ class MosquittoTranslator {
     add_limits(listener.options, settings);
     const auto known =
         std::find_if(zones_.begin(), zones_.end(), [&](const auto& zone) { return zone.second == settings; });
+    if (known != zones_.end()) return known->first;
     std::string name = zones_.empty() ? "external" : fmt::format("external{}", names_ + 1);
-    if (known != zones_.end()) name = known->first;
-    if (std::ranges::count(settings, anonymous_setting("true")) != 0) defer_anonymous_access(listener, name);
-    if (known == zones_.end()) zones_.emplace_back(name, std::move(settings));
+    zones_.emplace_back(name, std::move(settings));
     return name;
-  }
-
-  /// Until the users are imported, an anonymous client could claim a user's name and ACL rules.
-  /// Only write_zones() disables the access, so that listeners that never allow it get another zone.
-  void defer_anonymous_access(const MosquittoListener& listener, const std::string& zone) {
-    const MosquittoOptions& access = access_of(listener);
-    if (has_tls(listener.options) && names_by_certificate(listener.options)) return;
-    if (access.find("password_file") == nullptr || access.find("acl_file") == nullptr) return;
-    deferred_zones_.insert(zone);
-    danger(*access.find("allow_anonymous"),
-           fmt::format("zone.{}.allow_anonymous is false until the users are imported: set it to true after "
-                       "`meshmq_ctl data import`. Anyone can then claim a username that has no password, and "
-                       "gets its ACL rules",
-                       zone));
   }
 
   /// Access settings that are equal in all zones are written once.
   void write_zones() {
-    for (auto& [name, settings] : zones_) {
-      if (deferred_zones_.contains(name))
-        std::ranges::replace(settings, anonymous_setting("true"), anonymous_setting("false"));
-    }
     const auto common = [&](const std::pair<std::string, std::string>& setting) {
       return setting.first == "allow_anonymous" &&
              std::all_of(zones_.begin(), zones_.end(), [&](const auto& zone) {
@@ -268,8 +244,7 @@ class MosquittoTranslator {
         anonymous = false;
       }
     }
-    if (anonymous && !certified && users)
-      note(*access.find("allow_anonymous"), "a client with an unknown username is also treated as anonymous");
+    if (anonymous && !certified && users) settings.emplace_back("refuse_unknown_usernames", "on");
     settings.emplace_back("allow_anonymous", anonymous || certified ? "true" : "false");
     return settings;
   }
@@ -504,7 +479,6 @@ class MosquittoTranslator {
   PluginSettings plugin_;
   Translation result_;
   std::vector<std::pair<std::string, MosquittoSettings>> zones_;
-  std::set<std::string> deferred_zones_;  ///< their anonymous access waits for the import of the users
   std::size_t names_ = 0;
   std::string rules_;  ///< acl_file of the node
   std::string users_;  ///< password_file of the node

@@ -203,19 +203,19 @@ TEST_F(MosquittoTest, WhatDecidesThereAndIsNotHereShuts) {
   EXPECT_NE(bridge.text.find("\nacl_file = /a\n"), std::string::npos) << "a bridge does not end the rest";
 }
 
-TEST_F(MosquittoTest, GuestsWaitForTheUsers) {
-  const std::string text = "listener 1883\nallow_anonymous true\npassword_file /p\n";
-  const Translation open = translate(text);
-  EXPECT_EQ(open.dangers, Lines()) << "whoever comes in may do everything";
+TEST_F(MosquittoTest, APasswordFileRefusesUnknownUsernames) {
+  const std::string open = "listener 1883\nallow_anonymous true\n";
+  const std::string users = open + "password_file /p\n";
+  EXPECT_FALSE(settings(open).contains("zone.external.refuse_unknown_usernames"));
   EXPECT_EQ(
-      open.notes,
-      Lines({"m.conf:2: allow_anonymous true: a client with an unknown username is also treated as anonymous",
-             "m.conf:3: password_file /p: run `meshmq_ctl data import /p` on the running node to import its "
+      translate(users).notes,
+      Lines({"m.conf:3: password_file /p: run `meshmq_ctl data import /p` on the running node to import its "
              "users"}));
-  EXPECT_NE(open.text.find("\nallow_anonymous = true\n"), std::string::npos);
-  const Translation ruled = translate(text + "acl_file /a\n");
-  EXPECT_EQ(ruled.dangers.size(), 1U);
-  EXPECT_NE(ruled.text.find("\nallow_anonymous = false\n"), std::string::npos);
+  for (const std::string& text : {users, users + "acl_file /a\n"}) {
+    EXPECT_EQ(translate(text).dangers, Lines());
+    EXPECT_EQ(settings(text)["allow_anonymous"], "true");
+    EXPECT_EQ(settings(text)["zone.external.refuse_unknown_usernames"], "on");
+  }
 }
 
 TEST_F(MosquittoTest, WhatItDoesNotKnowIsNamed) {

@@ -231,9 +231,11 @@ void AuthWalk::accept(AuthMember& member) {
 }
 
 void AuthWalk::decide_unknown() {
+  const bool may_be_anonymous =
+      zone().allow_anonymous && (!zone().refuse_unknown_usernames || question_.username.empty());
   // The backend that has failed may be the one that knows the connected client.
   if (ignored_ != nullptr && plan_.request.purpose == AdmissionPurpose::review &&
-      (objection_ || forbids_anonymous_ != nullptr || !zone().allow_anonymous))
+      (objection_ || forbids_anonymous_ != nullptr || !may_be_anonymous))
     return refuse(*ignored_, AuthAnswer::failed("the login could not be checked again"));
   if (objection_) return refuse(*objection_->first, objection_->second);
   if (forbids_anonymous_ != nullptr && plan_.only.empty()) {
@@ -241,9 +243,10 @@ void AuthWalk::decide_unknown() {
                                                                         : "no server has accepted the client";
     return refuse(*forbids_anonymous_, AuthAnswer::deny(ReasonCode::not_authorized, why));
   }
-  if (!zone().allow_anonymous && plan_.only.empty()) {
+  if (!may_be_anonymous && plan_.only.empty()) {
     outcome_.admission = {.reason = ReasonCode::not_authorized,
-                          .why = "unknown user, and allow_anonymous is false"};
+                          .why = zone().allow_anonymous ? "unknown user, and refuse_unknown_usernames is on"
+                                                        : "unknown user, and allow_anonymous is false"};
     return;
   }
   outcome_.admission.anonymous = true;

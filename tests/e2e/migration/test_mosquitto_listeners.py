@@ -23,12 +23,11 @@ class Listeners(SceneTest):
         for text, note in (
             ("use_identity_as_username true\n", "no effect without certfile"),
             ("use_identity_as_username true\ncertfile /c\nkeyfile /k\ncafile /a\n", "has no common name"),
-            ("password_file /users\nacl_file /dev/null\n", "gets its ACL rules"),
         ):
             with self.subTest(note):
                 self.assertIn(note, translate(self.scene, OPEN + text).stderr)
 
-    def test_deferred_anonymous_access_opens_only_its_listener(self):
+    def test_anonymous_access_opens_only_its_listener(self):
         text = "password_file /users\nacl_file /dev/null\nlistener 1883\nlistener_allow_anonymous true\nlistener 1884\n"
         done = translate(self.scene, text)
         node = beside_mosquitto.SideBySide.start(self, self.scene.host(), done.stdout)
@@ -37,11 +36,8 @@ class Listeners(SceneTest):
             with node.host.connect("127.0.0.1", port) as connection:
                 Client(connection, "anonymous", 5).connect()
 
-        self.assertRaisesRegex(MqttError, "CONNACK 0x87", connect, 1883)
-        node.ctl("conf", "set", "zone.external.allow_anonymous=true")
         connect(1883)
         self.assertRaisesRegex(MqttError, "CONNACK 0x87", connect, 1884)
-        self.assertIn("zone.external.allow_anonymous is false", done.stderr)
 
     def test_each_listener_keeps_all_its_origins(self):
         first = "listener 9001\nprotocol websockets\nwebsockets_origin https://a\nwebsockets_origin https://b\n"

@@ -17,6 +17,14 @@ namespace {
 const Admission anonymous{.anonymous = true};
 const Admission unknown_peer{.reason = ReasonCode::not_authorized,
                              .why = "unknown user, and allow_anonymous is false"};
+const Admission unknown_username{.reason = ReasonCode::not_authorized,
+                                 .why = "unknown user, and refuse_unknown_usernames is on"};
+
+/// The result when there are no users and no backends.
+const Admission& admission_of_unknown(const Config& zone, std::string_view username) {
+  if (!zone.allow_anonymous) return unknown_peer;
+  return zone.refuse_unknown_usernames && !username.empty() ? unknown_username : anonymous;
+}
 
 /// A connection has only one exchange at a time.
 AdmissionToken token_of(const Channel& channel) {
@@ -56,7 +64,7 @@ const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect
   // In a cluster, CONNECT is handled a second time once the session has been claimed.
   if (!channel.claimed) ++world_.metrics.client_authenticate;
   if (!packet.authentication_method && !world_.access.asks()) {
-    const Admission& admission = channel.zone->allow_anonymous ? anonymous : unknown_peer;
+    const Admission& admission = admission_of_unknown(*channel.zone, packet.username.value_or(""));
     if (!channel.claimed) count(admission);
     return &admission;
   }

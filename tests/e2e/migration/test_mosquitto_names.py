@@ -1,0 +1,47 @@
+"""After a translation, a client's names give it no more than they do in mosquitto 2.1."""
+
+from harness import SceneTest, eventually, main
+from migration.test_mosquitto_2_1 import translate
+from mqtt_client import Client
+from support import beside_mosquitto
+from support.key_rows import DENIED, OK
+
+OPEN = "listener 1883\nallow_anonymous true\n"
+
+
+class Names(SceneTest):
+    def start(self, text):
+        done = translate(self.scene, text)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.node = beside_mosquitto.SideBySide.start(self, self.scene.host(), done.stdout)
+
+    def connect(self, client_id="c", tls=None, **options):
+        connection = self.node.host.connect("127.0.0.1", 1883)
+        client = Client(tls.wrap_socket(connection) if tls else connection, client_id, 5)
+        self.scene.clients.append(client)
+        client.start_connect(**options)
+        client.code = client.wait_connack()
+        return client
+
+    def check_revocation(self, key, allowed, refused):
+        self.node.ctl("conf", "set", f"zone.external.{key}=off", "auth.revocation=enforce")
+        kept = self.connect("kept", **allowed)
+        self.assertEqual(self.connect("revoked", **refused).code, OK)
+        self.node.ctl("conf", "set", f"zone.external.{key}=on")
+        eventually(lambda: "revoked" not in self.node.ctl("clients", "list").out, "the client is disconnected")
+        kept.ping()
+
+    def test_an_unknown_username_is_refused(self):
+        self.start(OPEN + "password_file /users\n")
+        self.assertEqual(self.connect().code, OK)
+        self.assertEqual(self.connect(username="ann", password="pw").code, DENIED)
+        self.node.ctl("user", "add", "ann", "pw")
+        self.assertEqual(self.connect().code, OK)
+        self.assertEqual(self.connect(username="ann", password="pw").code, OK)
+        for password in "pw", None:
+            self.assertEqual(self.connect(username="eve", password=password).code, DENIED)
+        self.check_revocation("refuse_unknown_usernames", {}, {"username": "eve"})
+
+
+if __name__ == "__main__":
+    main()
