@@ -163,6 +163,8 @@ std::string_view AccessReview::login_denial(const Channel& channel) const {
   const Session& session = *channel.session;
   const Config& zone = zone_for(channel);
   if (const std::string_view denial = listener_denial(options_, channel); !denial.empty()) return denial;
+  if (zone.require_cert_username && (!channel.peer || channel.peer->username.empty()))
+    return "it has no username from a certificate, and require_cert_username is on";
   const auto judged = options_.denied_logins.find(session.client_id.view());
   if (judged != options_.denied_logins.end() && judged->second.proof == world_.channels.proof(channel.conn))
     return judged->second.why;

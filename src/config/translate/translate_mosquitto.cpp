@@ -81,6 +81,10 @@ std::string with_port(const std::string& host, const std::string& port) {
   return fmt::format(fmt::runtime(host.find(':') != std::string::npos ? "[{}]:{}" : "{}:{}"), host, port);
 }
 
+bool has_certified_names(const MosquittoOptions& listener) {
+  return has_tls(listener) && names_by_certificate(listener);
+}
+
 /// An option that mosquitto enforces with the TLS fields of a version 2 PROXY header; null if there is none.
 const MosquittoLine* proxied_tls_requirement(const MosquittoOptions& listener) {
   const MosquittoLine* version = listener.find("enable_proxy_protocol");
@@ -174,11 +178,10 @@ class MosquittoTranslator {
   }
 
   void note_certificates(const MosquittoOptions& own) {
-    if (!own.says("use_identity_as_username") || has_psk(own)) return;
-    note(*own.find("use_identity_as_username"),
-         has_tls(own)
-             ? "a client whose certificate has no common name can claim any username; mosquitto refuses it"
-             : "this has no effect without certfile, so clients keep the usernames that they send");
+    if (!own.says("use_identity_as_username") || has_tls(own) || own.says("require_certificate")) return;
+    note(
+        *own.find("use_identity_as_username"),
+        "as in mosquitto, this has no effect without certfile, so clients keep the usernames that they send");
   }
 
   /// external, external2, ...
@@ -233,9 +236,10 @@ class MosquittoTranslator {
     bool anonymous = access.says("allow_anonymous") && !(has_plugin && plugin_.is_go_auth);
     MosquittoSettings settings;
     if (!rules && !rules_.empty()) settings.emplace_back("enable_acl", "off");
-    const bool certified = has_tls(own) && names_by_certificate(own);
+    const bool certified = has_certified_names(own);
     if (certified || (anonymous && !users && !users_.empty() && !has_plugin))
       settings.emplace_back("bypass_auth_plugins", "true");
+    if (certified) settings.emplace_back("require_cert_username", "on");
     if (own.says("use_username_as_clientid")) {
       settings.emplace_back("use_username_as_clientid", "true");
       if (anonymous && !certified) {
@@ -271,6 +275,9 @@ class MosquittoTranslator {
       return lockout(*device, "specify an address of that interface instead");
     if (const MosquittoLine* requirement = proxied_tls_requirement(own))
       return lockout(*requirement, "the load balancer must enforce this instead (docs/migrate/mosquitto.md)");
+    if (!has_tls(own) && own.says("use_identity_as_username") && own.says("require_certificate"))
+      return lockout(*own.find("use_identity_as_username"),
+                     "certfile is not set, so no client can present a certificate");
     if (has_psk(own) && access.find("psk_file") == nullptr)
       return lockout(*own.find("psk_hint"), "psk_file is not set");
     if (const MosquittoLine* rules = access.find("acl_file"); rules != nullptr) {
@@ -281,7 +288,7 @@ class MosquittoTranslator {
     const MosquittoLine* users = access.find("password_file");
     if (users != nullptr && users->value != users_)
       return lockout(*users, "MeshMQ uses one user database for all listeners");
-    const bool nobody = users == nullptr && !access.says("allow_anonymous") && !names_by_certificate(own) &&
+    const bool nobody = users == nullptr && !access.says("allow_anonymous") && !has_certified_names(own) &&
                         plugins_of(listener).empty();
     return nobody && !users_.empty() ? std::optional<std::string>("mosquitto refuses all clients on it too")
                                      : std::nullopt;

@@ -143,6 +143,15 @@ TEST_F(MosquittoTest, CertificatesCountAsThere) {
   EXPECT_EQ(got.at("listener.ssl.external.tls_versions"), "tlsv1.3,tlsv1.2");
   EXPECT_TRUE(got.at("listener.ssl.external.ciphers").ends_with(":ECDHE-RSA-AES256-GCM-SHA384"));
   EXPECT_EQ(got.at("zone.external.bypass_auth_plugins"), "true") << "the certificate is enough";
+  EXPECT_EQ(got.at("zone.external.require_cert_username"), "on");
+}
+
+TEST_F(MosquittoTest, AnIdentityWithoutTlsOpensNoListener) {
+  const std::string plain = "per_listener_settings true\nlistener 1883\nuse_identity_as_username true\n";
+  for (const char* rest :
+       {"require_certificate true\nallow_anonymous true\n", "listener 1884\npassword_file /p\n"})
+    EXPECT_EQ(settings(plain + rest)["listener.tcp.external.access.0"], "deny all") << rest;
+  EXPECT_FALSE(settings(plain + "allow_anonymous true\n").contains("listener.tcp.external.access.0"));
 }
 
 TEST_F(MosquittoTest, PreSharedKeysAreNoPlainTcp) {

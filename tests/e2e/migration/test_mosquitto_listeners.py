@@ -20,12 +20,13 @@ class Listeners(SceneTest):
                         self.assertRegex(done.stderr, f"!!!! .*{option} true")
 
     def test_unverified_usernames_are_noted(self):
-        for text, note in (
-            ("use_identity_as_username true\n", "no effect without certfile"),
-            ("use_identity_as_username true\ncertfile /c\nkeyfile /k\ncafile /a\n", "has no common name"),
-        ):
-            with self.subTest(note):
-                self.assertIn(note, translate(self.scene, OPEN + text).stderr)
+        done = translate(self.scene, OPEN + "use_identity_as_username true\n")
+        self.assertIn("no effect without certfile", done.stderr)
+
+    def test_a_required_identity_without_tls_closes_the_listener(self):
+        done = translate(self.scene, OPEN + "use_identity_as_username true\nrequire_certificate true\n")
+        self.assertIn("access.0 = deny all", done.stdout)
+        self.assertRegex(done.stderr, "!!!! .*use_identity_as_username true")
 
     def test_anonymous_access_opens_only_its_listener(self):
         text = "password_file /users\nacl_file /dev/null\nlistener 1883\nlistener_allow_anonymous true\nlistener 1884\n"

@@ -1,8 +1,11 @@
 """After a translation, a client's names give it no more than they do in mosquitto 2.1."""
 
+import ssl
+
 from harness import SceneTest, eventually, main
 from migration.test_mosquitto_2_1 import translate
 from mqtt_client import Client
+from pki import P256, Authority
 from support import beside_mosquitto
 from support.key_rows import DENIED, OK
 
@@ -41,6 +44,27 @@ class Names(SceneTest):
         for password in "pw", None:
             self.assertEqual(self.connect(username="eve", password=password).code, DENIED)
         self.check_revocation("refuse_unknown_usernames", {}, {"username": "eve"})
+
+    def test_a_certificate_without_a_common_name_is_refused(self):
+        ca = Authority(self.scene.directory / "ca")
+
+        def tls(subject):
+            files = ca.directory / "client.pem", ca.directory / "client.key"
+            ca.openssl("req", "-x509", *P256, "-subj", subject, "-out", files[0], "-keyout", files[1],
+                       "-CA", ca.cert, "-CAkey", ca.directory / "ca.key")
+            context = ssl.create_default_context(cafile=ca.cert)
+            context.check_hostname = False
+            context.load_cert_chain(*files)
+            return context
+
+        cert, key = ca.issue("server")
+        self.start(f"listener 1883\ncertfile {cert}\nkeyfile {key}\ncafile {ca.cert}\n"
+                   "require_certificate true\nuse_identity_as_username true\n")
+        named, nameless = tls("/CN=thing"), tls("/O=Example")
+        for username in "ann", None:
+            self.assertEqual(self.connect(tls=named, username=username).code, OK)
+            self.assertEqual(self.connect(tls=nameless, username=username).code, DENIED)
+        self.check_revocation("require_cert_username", {"tls": named}, {"tls": nameless, "username": "ann"})
 
 
 if __name__ == "__main__":

@@ -19,6 +19,8 @@ const Admission unknown_peer{.reason = ReasonCode::not_authorized,
                              .why = "unknown user, and allow_anonymous is false"};
 const Admission unknown_username{.reason = ReasonCode::not_authorized,
                                  .why = "unknown user, and refuse_unknown_usernames is on"};
+const Admission no_cert_username{.reason = ReasonCode::not_authorized,
+                                 .why = "no username from a certificate, and require_cert_username is on"};
 
 /// The result when there are no users and no backends.
 const Admission& admission_of_unknown(const Config& zone, std::string_view username) {
@@ -63,6 +65,10 @@ const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect
   }
   // In a cluster, CONNECT is handled a second time once the session has been claimed.
   if (!channel.claimed) ++world_.metrics.client_authenticate;
+  if (channel.zone->require_cert_username && channel.peer->username.empty()) {
+    count(no_cert_username);
+    return &no_cert_username;
+  }
   if (!packet.authentication_method && !world_.access.asks()) {
     const Admission& admission = admission_of_unknown(*channel.zone, packet.username.value_or(""));
     if (!channel.claimed) count(admission);
