@@ -147,6 +147,32 @@ class MosquittoRules {
   AclRules denied_patterns_;
 };
 
+/// Whether `%c` or `%u` is only a part of a level, as in `home-%u`.
+bool has_name_within_level(std::string_view filter) {
+  while (!filter.empty()) {
+    const std::string_view level = filter.substr(0, filter.find('/'));
+    if (level.size() > 2 &&
+        (level.find("%c") != std::string_view::npos || level.find("%u") != std::string_view::npos))
+      return true;
+    filter.remove_prefix(std::min(level.size() + 1, filter.size()));
+  }
+  return false;
+}
+
+void restrict_patterns(AclRule& rule) {
+  using broker::AclTopic;
+  for (AclTopic& where : std::exchange(rule.topics, {})) {
+    if (where.match == AclTopic::Match::message && where.placeholders == AclTopic::Placeholders::anywhere) {
+      const bool is_partial = has_name_within_level(where.filter);
+      if (is_partial && rule.allow) continue;
+      // mosquitto 2.0 denies such a level with the name substituted, and 2.1 as it is written.
+      if (is_partial) rule.topics.push_back(where);
+      if (is_partial || rule.allow) where.placeholders = AclTopic::Placeholders::whole_levels;
+    }
+    rule.topics.push_back(std::move(where));
+  }
+}
+
 }  // namespace
 
 bool is_mosquitto_acl(std::string_view text) {
@@ -165,6 +191,11 @@ bool is_mosquitto_acl(std::string_view text) {
 
 AclFile parse_mosquitto_acl(std::string_view text, const std::string& path) {
   return MosquittoRules(path).run(text);
+}
+
+broker::AclRulesPtr with_strict_patterns(AclRules rules) {
+  std::ranges::for_each(rules, restrict_patterns);
+  return broker::compile_acl(std::move(rules));
 }
 
 }  // namespace meshmq::access

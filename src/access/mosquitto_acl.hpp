@@ -19,4 +19,8 @@ bool is_mosquitto_acl(std::string_view text);
 /// What no line allows is forbidden. `path` is for errors.
 AclFile parse_mosquitto_acl(std::string_view text, const std::string& path);
 
+/// The rules of an acl_file under acl_strict_patterns: `%c` and `%u` allow only one whole level, as in
+/// mosquitto 2.1. Whatever was denied stays denied. Rules in EMQ X's format are unchanged.
+broker::AclRulesPtr with_strict_patterns(broker::AclRules rules);
+
 }  // namespace meshmq::access

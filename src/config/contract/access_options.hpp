@@ -14,6 +14,7 @@ struct Access {
   std::string acl_file;  ///< empty: the default rules
   bool acl_file_enabled = true;
   bool acl_requires_rules = false;
+  bool acl_strict_patterns = false;
   std::string acl_copy;                           ///< cluster.acl_copy
   std::string users_file;                         ///< auth.mnesia.bootstrap_file
   bool users_file_has_hashes = false;             ///< auth.mnesia.bootstrap_type

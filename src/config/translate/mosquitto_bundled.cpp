@@ -13,7 +13,8 @@ bool is_bundled(const MosquittoLine& plugin, std::string_view name) {
   return file.starts_with(fmt::format("mosquitto_{}.", name));
 }
 
-void drop_harmless_plugins(std::vector<MosquittoLine>& plugins, std::vector<std::string>& notes) {
+void drop_harmless_plugins(MosquittoConf& conf, std::vector<MosquittoLine>& plugins,
+                           std::vector<std::string>& notes) {
   constexpr std::pair<std::string_view, std::string_view> harmless[] = {
       {"persist_sqlite",
        "MeshMQ has its own store, and does not read this database (docs/migrate/mosquitto.md)"},
@@ -22,7 +23,7 @@ void drop_harmless_plugins(std::vector<MosquittoLine>& plugins, std::vector<std:
     const auto is_it = [wanted = name](const MosquittoLine& line) { return is_bundled(line, wanted); };
     const auto found = std::ranges::find_if(plugins, is_it);
     if (found != plugins.end()) notes.push_back(fmt::format("{}: {}", found->text(), text));
-    std::erase_if(plugins, is_it);
+    if (std::erase_if(plugins, is_it) > 0) conf.needs_2_1 = true;
   }
 }
 
@@ -64,8 +65,8 @@ std::string_view file_option_of(const MosquittoLine& plugin) {
 
 void resolve_bundled(MosquittoConf& conf, std::vector<std::string>& notes) {
   drop_api_listeners(conf, notes);
-  drop_harmless_plugins(conf.plugins, notes);
-  for (MosquittoListener& listener : conf.listeners) drop_harmless_plugins(listener.plugins, notes);
+  drop_harmless_plugins(conf, conf.plugins, notes);
+  for (MosquittoListener& listener : conf.listeners) drop_harmless_plugins(conf, listener.plugins, notes);
   const auto has_plugins = [](const MosquittoListener& one) { return !one.plugins.empty(); };
   if (conf.listeners.empty() || (!conf.per_listener && std::ranges::none_of(conf.listeners, has_plugins)))
     return replace_file_plugins(conf, conf.plugins, conf.options);

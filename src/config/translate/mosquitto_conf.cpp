@@ -146,6 +146,29 @@ std::string_view value_of(std::string_view text) {
   return text;
 }
 
+bool is_new_in_2_1(const MosquittoLine& line) {
+  constexpr std::string_view words[] = {"accept_protocol_versions",
+                                        "bridge_receive_maximum",
+                                        "bridge_session_expiry_interval",
+                                        "bridge_tls_use_os_certs",
+                                        "disable_client_cert_date_checks",
+                                        "enable_control_api",
+                                        "enable_proxy_protocol",
+                                        "global_max_clients",
+                                        "global_max_connections",
+                                        "global_plugin",
+                                        "listener_allow_anonymous",
+                                        "listener_auto_id_prefix",
+                                        "max_topic_alias_broker",
+                                        "packet_buffer_size",
+                                        "plugin_load",
+                                        "plugin_opt_acl_file",
+                                        "plugin_opt_password_file",
+                                        "websockets_origin"};
+  return std::ranges::count(words, std::string_view(line.word)) != 0 ||
+         (line.word == "protocol" && line.value == "http_api");
+}
+
 bool is_of_plugin(std::string_view word) {
   constexpr std::string_view prefixes[] = {"auth_opt_", "plugin_opt_", "plugin_load", "auth_plugin_"};
   return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return word.starts_with(prefix); });
@@ -242,6 +265,7 @@ class MosquittoReader {
   }
 
   void take(const MosquittoLine& line, bool main) {
+    if (is_new_in_2_1(line)) result_.needs_2_1 = true;
     if (is_of_plugin(line.word)) return add_to_plugin(line);
     if (line.value.empty()) return wrong(line, "has no value");
     if (is_of_bridge(line.word)) return add_to_bridge(line);

@@ -60,6 +60,7 @@ struct MosquittoBridge {
 struct MosquittoConf {
   MosquittoOptions options;   ///< of the whole broker
   bool per_listener = false;  ///< access is set per listener, not by `options`
+  bool needs_2_1 = false;     ///< it has an option or a plugin that mosquitto 2.0 lacks
   std::vector<MosquittoLine> plugins;
   /// By the origin of the plugin's line. Their words lack `auth_opt_` and `plugin_opt_`.
   std::map<std::string, MosquittoOptions> plugin_options;

@@ -120,6 +120,7 @@ class MosquittoTranslator {
     // In mosquitto, an empty ACL file denies everything.
     if (!rules_.empty()) {
       set("acl_nomatch", "deny");
+      if (conf_.needs_2_1) set("acl_strict_patterns", "on");
       set("acl_filter_delivery", "on");
       set("acl_deny_will_action", "ignore");
     }
@@ -450,6 +451,8 @@ class MosquittoTranslator {
       if (const auto* line = options->find("password_file"))
         note(*line, fmt::format("run `meshmq_ctl data import {}` on the running node to import its users",
                                 line->value));
+      if (const auto* line = options->find("acl_file"); line != nullptr && !conf_.needs_2_1)
+        note(*line, "if it is from mosquitto 2.1, set acl_strict_patterns = on");
       if (const auto* line = options->find("acl_file"))
         note(
             *line,

@@ -260,6 +260,14 @@ TEST_F(MosquittoTest, WordsOfItsVersion21Count) {
     EXPECT_EQ(translate(std::string(lockout) + "allow_anonymous true\n").dangers.size(), 1U) << lockout;
 }
 
+TEST_F(MosquittoTest, PatternsAreStrictInFilesOfVersion21) {
+  const std::string text = "listener 1883\nacl_file /a\n";
+  EXPECT_FALSE(settings(text).contains("acl_strict_patterns"));
+  EXPECT_TRUE(translate(text).notes.at(0).ends_with("set acl_strict_patterns = on"));
+  for (const char* line : {"listener_allow_anonymous true\n", "plugin /lib/mosquitto_persist_sqlite.so\n"})
+    EXPECT_EQ(settings(text + line)["acl_strict_patterns"], "on") << line;
+}
+
 TEST_F(MosquittoTest, TheLogStaysHere) {
   EXPECT_EQ(settings("log_dest file /var/log/mosquitto/mosquitto.log\nlog_dest stdout\nlog_type error\n"
                      "log_type information\n")["log.to"],

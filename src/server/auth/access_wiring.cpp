@@ -119,7 +119,9 @@ Result<void> AccessWiring::apply_acl_file() {
   parts_.acl.configure(options);
   const bool has_new_copy =
       changed_.contains(config::Saved::acl_copy_key) && acl_file_or_copy(options) != options.acl_file;
-  if (!has_new_copy && !changed_.contains("acl_file") && !changed_.contains("enable_acl_file")) return {};
+  if (!has_new_copy && !changed_.contains("acl_file") && !changed_.contains("enable_acl_file") &&
+      !changed_.contains("acl_strict_patterns"))
+    return {};
   return parts_.acl.load().map([](std::size_t) {});
 }
 
@@ -192,7 +194,7 @@ Result<broker::ReviewOptions> AccessWiring::preview_of(const admin::ConfigValues
   broker::AccessCandidate candidate;
   const std::string source = effective_acl(config->access);
   if (values.empty() || source != effective_acl(parts_.conf.current().access)) {
-    const access::AclFile file = read_acl(source);
+    const access::AclFile file = read_acl(source, config->access);
     if (!file.errors.empty()) return fail(Errc::invalid_argument, file.errors.front());
     candidate = {.file = file.rules, .file_is_built_in = source.empty()};
   }

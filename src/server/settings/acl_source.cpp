@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "access/mosquitto_acl.hpp"
 #include "node/access/access_admin.hpp"
 #include "server/settings/setting_warnings.hpp"
 
@@ -31,6 +32,13 @@ access::AclFile read_acl(const std::string& path) {
                       : access::read_acl_file(path);
 }
 
+access::AclFile read_acl(const std::string& path, const config::Access& options) {
+  access::AclFile file = read_acl(path);
+  if (options.acl_strict_patterns && file.errors.empty())
+    file.rules = access::with_strict_patterns(*file.rules);
+  return file;
+}
+
 std::string unreachable_nomatch(const std::string& path, const broker::AclRules& rules,
                                 const broker::Config& zones) {
   const auto last = std::ranges::find_if(rules, [](const broker::AclRule& rule) {
@@ -45,7 +53,7 @@ std::string unreachable_nomatch(const std::string& path, const broker::AclRules&
 Result<std::size_t> AclSource::load() {
   if (const std::string path = effective_acl(options_); std::exchange(path_, path) != path)
     had_rules_ = false;
-  access::AclFile file = read_acl(path_);
+  access::AclFile file = read_acl(path_, options_);
   // A full disk or an editor has emptied it.
   if (file.errors.empty() && file.rules->empty() && had_rules_)
     file.errors.push_back(path_ + " contains no rules: keeping the previous rules");

@@ -374,6 +374,8 @@ NODE_ROWS = [
     Row("enable_acl_file", "off", lambda e: e.publish("secret/t"), DENIED, OK),
     Row("cluster.acl_copy", acl_copy("{allow, all}."), lambda e: e.publish("t"), DENIED, OK,
         {"acl_file": "/missing", "cluster.acl_copy": acl_copy("{deny, all}.")}),
+    Row("acl_strict_patterns", "on", lambda e: e.publish("a/b", username="a/b"), OK, DENIED,
+        {"acl_file": "/missing", "cluster.acl_copy": acl_copy("pattern %u")}),
     Row("auth.bind_sessions", "on", lambda e: e.client("bound", username="bob") and e.connack("bound"), OK, DENIED),
     Row("auth.protect_usernames", "on", lambda e: e.connack("meter", username="ann", password="own"), OK, BAD_PASSWORD,
         {"auth.client.1.clientid": "meter", "auth.client.1.password": "own"}),

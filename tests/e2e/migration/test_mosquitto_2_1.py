@@ -32,7 +32,9 @@ class Translation(SceneTest):
         ):
             with self.subTest(new):
                 done = translate(self.scene, new)
-                self.assertEqual((done.returncode, done.stdout), (0, translate(self.scene, old).stdout), done.stderr)
+                # This option only marks the file as one of 2.1.
+                expected = translate(self.scene, old + "packet_buffer_size 4096\n").stdout
+                self.assertEqual((done.returncode, done.stdout), (0, expected), done.stderr)
         self.assertIn("expiry_interval = 90s", translate(self.scene, "persistent_client_expiration 90s\n").stdout)
 
     def test_what_would_grant_more_is_refused(self):

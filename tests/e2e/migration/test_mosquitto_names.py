@@ -66,6 +66,21 @@ class Names(SceneTest):
             self.assertEqual(self.connect(tls=nameless, username=username).code, DENIED)
         self.check_revocation("require_cert_username", {"tls": named}, {"tls": nameless, "username": "ann"})
 
+    def test_a_name_in_a_pattern_is_one_whole_level(self):
+        acl = self.scene.directory / "acl"
+        acl.write_text("pattern dev/%c/#\npattern home-%u/#\npattern all/#\npattern deny all/not-%u\n")
+        self.start(f"{OPEN}plugin /lib/mosquitto_acl_file.so\nplugin_opt_acl_file {acl}\n")
+        plain, nested = self.connect("c", username="ann"), self.connect("c/d")
+
+        def allowed(client):
+            topics = "dev/c/d/x", "home-ann/x", "home-%u/x", "all/not-ann", "all/not-%u"
+            return [topic for topic in topics if client.puback_code(topic, "x") != DENIED]
+
+        self.assertEqual(allowed(plain), ["dev/c/d/x"])
+        self.assertEqual(allowed(nested), ["all/not-ann"])
+        self.node.ctl("conf", "set", "acl_strict_patterns=off")
+        eventually(lambda: "home-ann/x" in allowed(plain) and "dev/c/d/x" in allowed(nested), "the rules of 2.0 apply")
+
 
 if __name__ == "__main__":
     main()
