@@ -622,6 +622,8 @@ export const zhSettings: Record<string, string> = {
   "Refuse the password of a client ID if the username is the name of another built-in account":
     "如果用户名是另一个内置账户的名称，则拒绝客户端 ID 的密码",
   "Refuse an acl_file that contains no rules": "拒绝不含任何规则的 acl_file",
+  "In a mosquitto acl_file, %u and %c allow only one whole topic level, as in mosquitto 2.1":
+    "在 mosquitto 格式的 acl_file 中，%u 和 %c 只允许一个完整的主题层级，与 mosquitto 2.1 一致",
   "Evaluate the rules of acl_file": "应用 acl_file 中的规则",
   "Copy of the cluster-wide acl_file for nodes that lack the file; the nodes maintain it":
     "集群级 acl_file 的副本，供缺少该文件的节点使用；由节点自动维护",
@@ -746,6 +748,9 @@ export const zhSettings: Record<string, string> = {
   "Document field that is true for a superuser": "超级用户为 true 的字段",
   "Legacy alias of auth.mongo.username": "auth.mongo.username 的旧写法",
   "Legacy alias of the backend's corresponding `ssl.` key": "`ssl.` 下相应配置项的旧写法",
+  "Limit anonymous access to clients without a username": "仅允许不带用户名的客户端匿名访问",
+  "Refuse clients that get no username from their listener's peer_cert_as_username":
+    "拒绝未能通过监听器的 peer_cert_as_username 获得用户名的客户端",
   "Enforce bans for the clients of this zone": "黑名单是否对本区域的客户端生效",
   "Flapping detection as count, window, ban duration: a client that disconnects this many times within the window is banned. Applies to zones with enable_flapping_detect":
     "用于启用了抖动检测的区域：次数、时间窗口、封禁时间；在时间窗口内断开次数达到该值的客户端会被封禁",
