@@ -42,6 +42,7 @@ struct CertificateExpiry {
   std::int64_t at_s = 0;  ///< seconds since 1970
   bool revocation_list = false;
   std::vector<std::string> names{};  ///< the host names of a certfile
+  std::int64_t warn_at_s = 0;        ///< from then on, a revocation list is about to expire
 };
 
 struct RuntimeInfo {

@@ -7,6 +7,7 @@
 
 #include "admin/context/accounts.hpp"
 #include "admin/context/diagnostics.hpp"
+#include "admin/context/formats.hpp"
 #include "admin/monitor/password_findings.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/access/access_reviews.hpp"
@@ -85,6 +86,19 @@ void add_listener_findings(const Host& host, Findings& found) {
   found.push_back(std::move(finding));
 }
 
+/// Once a list has expired, the alarm certificate_expiry reports it.
+void add_crl_findings(const Host& host, Now now, Findings& found) {
+  std::vector<std::string> lists;
+  for (const CertificateExpiry& file : host.certificates()) {
+    if (!file.revocation_list || now.wall < file.warn_at_s * 1000 || now.wall >= file.at_s * 1000) continue;
+    lists.push_back(fmt::format("{}: a revocation list in {} expires on {}", file.setting, file.path,
+                                format_datetime(file.at_s * 1000)));
+  }
+  if (lists.empty()) return;
+  found.push_back({"crl_expiry", Severity::warning, fmt::format("{}", fmt::join(lists, "; ")),
+                   "Install a new list before then, or all clients of its CA will be refused."});
+}
+
 void add_backup_findings(Context& context, Now now, Findings& found) {
   const std::optional<Duration> age = context.control.last_backup().age(now);
   if (!age) {
@@ -148,6 +162,7 @@ Findings all_findings(Context& context, const std::vector<node::QueryReply>& rep
     std::ranges::move(context.diagnostics->checklist_findings(), std::back_inserter(found));
   add_alarm_findings(context, found);
   add_listener_findings(context.host, found);
+  add_crl_findings(context.host, now, found);
   add_backup_findings(context, now, found);
   add_client_findings(replies, found);
   if (const std::string why = context.not_ready_reason(); !why.empty()) {

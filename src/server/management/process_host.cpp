@@ -268,7 +268,7 @@ std::vector<admin::CertificateExpiry> ProcessHost::certificates() const {
   std::vector<admin::CertificateExpiry> all;
   const auto add = [&all](const std::vector<tls::Expiry>& expiries) {
     for (const tls::Expiry& one : expiries)
-      all.push_back({one.setting, one.path, one.at_s, one.revocation_list, one.names});
+      all.push_back({one.setting, one.path, one.at_s, one.revocation_list, one.names, one.warn_at_s});
   };
   for (const Entry& entry : entries_) {
     if (entry.tls) add(entry.tls->expiries());
