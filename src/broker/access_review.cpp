@@ -163,8 +163,8 @@ std::string_view AccessReview::login_denial(const Channel& channel) const {
   const Session& session = *channel.session;
   const Config& zone = zone_for(channel);
   if (const std::string_view denial = listener_denial(options_, channel); !denial.empty()) return denial;
-  if (zone.require_cert_username && (!channel.peer || channel.peer->username.empty()))
-    return "it has no username from a certificate, and require_cert_username is on";
+  if (zone.require_cert_auth && (!channel.peer || channel.peer->username.empty()))
+    return "it has no username from a certificate, and require_cert_auth is on";
   const auto judged = options_.denied_logins.find(session.client_id.view());
   if (judged != options_.denied_logins.end() && judged->second.proof == world_.channels.proof(channel.conn))
     return judged->second.why;
@@ -173,8 +173,8 @@ std::string_view AccessReview::login_denial(const Channel& channel) const {
       return "the backend that accepted it is no longer used";
   } else if (session.anonymous) {
     if (!zone.allow_anonymous) return "it is anonymous, and allow_anonymous is false";
-    if (zone.refuse_unknown_usernames && !session.username.view().empty())
-      return "its user is unknown, and refuse_unknown_usernames is on";
+    if (zone.strict_anonymous && !session.username.view().empty())
+      return "its user is unknown, and strict_anonymous is on";
   } else if (std::ranges::count(zone.auth_order, "-mnesia") >
              std::ranges::count(channel.zone->auth_order, "-mnesia")) {
     return "the backend that accepted it is no longer used";

@@ -70,8 +70,8 @@ struct Config {
   bool durable_sessions = true;                              ///< zone.*.session_store is disk
   bool allow_anonymous = true;                               ///< zone.*.allow_anonymous
   bool quick_deny = false;                                   ///< that key is false_quick_deny
-  bool refuse_unknown_usernames = false;                     ///< zone.*.refuse_unknown_usernames
-  bool require_cert_username = false;                        ///< zone.*.require_cert_username
+  bool strict_anonymous = false;                             ///< zone.*.strict_anonymous
+  bool require_cert_auth = false;                            ///< zone.*.require_cert_auth
   bool enable_ban = true;                                    ///< zone.*.enable_ban
   bool enable_flapping_detect = false;                       ///< zone.*.enable_flapping_detect
   bool bypass_auth = false;                                  ///< zone.*.bypass_auth_plugins

@@ -240,7 +240,7 @@ class MosquittoTranslator {
     const bool certified = has_certified_names(own);
     if (certified || (anonymous && !users && !users_.empty() && !has_plugin))
       settings.emplace_back("bypass_auth_plugins", "true");
-    if (certified) settings.emplace_back("require_cert_username", "on");
+    if (certified) settings.emplace_back("require_cert_auth", "on");
     if (own.says("use_username_as_clientid")) {
       settings.emplace_back("use_username_as_clientid", "true");
       if (anonymous && !certified) {
@@ -249,7 +249,7 @@ class MosquittoTranslator {
         anonymous = false;
       }
     }
-    if (anonymous && !certified && users) settings.emplace_back("refuse_unknown_usernames", "on");
+    if (anonymous && !certified && users) settings.emplace_back("strict_anonymous", "on");
     settings.emplace_back("allow_anonymous", anonymous || certified ? "true" : "false");
     return settings;
   }

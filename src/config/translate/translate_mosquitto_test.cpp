@@ -143,7 +143,7 @@ TEST_F(MosquittoTest, CertificatesCountAsThere) {
   EXPECT_EQ(got.at("listener.ssl.external.tls_versions"), "tlsv1.3,tlsv1.2");
   EXPECT_TRUE(got.at("listener.ssl.external.ciphers").ends_with(":ECDHE-RSA-AES256-GCM-SHA384"));
   EXPECT_EQ(got.at("zone.external.bypass_auth_plugins"), "true") << "the certificate is enough";
-  EXPECT_EQ(got.at("zone.external.require_cert_username"), "on");
+  EXPECT_EQ(got.at("zone.external.require_cert_auth"), "on");
 }
 
 TEST_F(MosquittoTest, AnIdentityWithoutTlsOpensNoListener) {
@@ -215,7 +215,7 @@ TEST_F(MosquittoTest, WhatDecidesThereAndIsNotHereShuts) {
 TEST_F(MosquittoTest, APasswordFileRefusesUnknownUsernames) {
   const std::string open = "listener 1883\nallow_anonymous true\n";
   const std::string users = open + "password_file /p\n";
-  EXPECT_FALSE(settings(open).contains("zone.external.refuse_unknown_usernames"));
+  EXPECT_FALSE(settings(open).contains("zone.external.strict_anonymous"));
   EXPECT_EQ(
       translate(users).notes,
       Lines({"m.conf:3: password_file /p: run `meshmq_ctl data import /p` on the running node to import its "
@@ -223,7 +223,7 @@ TEST_F(MosquittoTest, APasswordFileRefusesUnknownUsernames) {
   for (const std::string& text : {users, users + "acl_file /a\n"}) {
     EXPECT_EQ(translate(text).dangers, Lines());
     EXPECT_EQ(settings(text)["allow_anonymous"], "true");
-    EXPECT_EQ(settings(text)["zone.external.refuse_unknown_usernames"], "on");
+    EXPECT_EQ(settings(text)["zone.external.strict_anonymous"], "on");
   }
 }
 

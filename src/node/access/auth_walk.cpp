@@ -232,7 +232,7 @@ void AuthWalk::accept(AuthMember& member) {
 
 void AuthWalk::decide_unknown() {
   const bool may_be_anonymous =
-      zone().allow_anonymous && (!zone().refuse_unknown_usernames || question_.username.empty());
+      zone().allow_anonymous && (!zone().strict_anonymous || question_.username.empty());
   // The backend that has failed may be the one that knows the connected client.
   if (ignored_ != nullptr && plan_.request.purpose == AdmissionPurpose::review &&
       (objection_ || forbids_anonymous_ != nullptr || !may_be_anonymous))
@@ -245,7 +245,7 @@ void AuthWalk::decide_unknown() {
   }
   if (!may_be_anonymous && plan_.only.empty()) {
     outcome_.admission = {.reason = ReasonCode::not_authorized,
-                          .why = zone().allow_anonymous ? "unknown user, and refuse_unknown_usernames is on"
+                          .why = zone().allow_anonymous ? "unknown user, and strict_anonymous is on"
                                                         : "unknown user, and allow_anonymous is false"};
     return;
   }

@@ -109,7 +109,7 @@ Then add these lines to each meshmq.conf, and run `meshmq_ctl conf reload` there
     listener.ssl.devices.peer_cert_as_username = cn
     listener.ssl.devices.zone = certified
     zone.certified.inherits = external
-    zone.certified.require_cert_username = on
+    zone.certified.require_cert_auth = on
     zone.certified.bypass_auth_plugins = true
     zone.certified.allow_anonymous = true)",
                      shell_path(out, "devices"), days, shell_path(out, "ca.pem"),

@@ -293,8 +293,8 @@ TLS = "listener.{ssl,wss}.*"
 LISTENER_ROWS = [
     *access_rows("zone.*."),
     Row("zone.*.enable_acl", "off", lambda e: e.publish("secret/t"), DENIED, OK),
-    Row("zone.*.refuse_unknown_usernames", "on", lambda e: e.connack(username="eve"), OK, DENIED),
-    Row("zone.*.require_cert_username", "on", lambda e: e.connack(username="ann", password="pw"), OK, DENIED),
+    Row("zone.*.strict_anonymous", "on", lambda e: e.connack(username="eve"), OK, DENIED),
+    Row("zone.*.require_cert_auth", "on", lambda e: e.connack(username="ann", password="pw"), OK, DENIED),
     Row("zone.*.enable_ban", "off", lambda e: e.connack("outlaw"), BANNED, OK),
     Row("zone.*.enable_flapping_detect", "on", Endpoint.flaps, OK, BANNED),
     Row("zone.*.bypass_auth_plugins", "true", lambda e: e.connack(username="ann", password="x"), BAD_PASSWORD, OK),

@@ -43,7 +43,7 @@ class Names(SceneTest):
         self.assertEqual(self.connect(username="ann", password="pw").code, OK)
         for password in "pw", None:
             self.assertEqual(self.connect(username="eve", password=password).code, DENIED)
-        self.check_revocation("refuse_unknown_usernames", {}, {"username": "eve"})
+        self.check_revocation("strict_anonymous", {}, {"username": "eve"})
 
     def test_a_certificate_without_a_common_name_is_refused(self):
         ca = Authority(self.scene.directory / "ca")
@@ -64,7 +64,7 @@ class Names(SceneTest):
         for username in "ann", None:
             self.assertEqual(self.connect(tls=named, username=username).code, OK)
             self.assertEqual(self.connect(tls=nameless, username=username).code, DENIED)
-        self.check_revocation("require_cert_username", {"tls": named}, {"tls": nameless, "username": "ann"})
+        self.check_revocation("require_cert_auth", {"tls": named}, {"tls": nameless, "username": "ann"})
 
     def test_a_name_in_a_pattern_is_one_whole_level(self):
         acl = self.scene.directory / "acl"

@@ -18,14 +18,14 @@ const Admission anonymous{.anonymous = true};
 const Admission unknown_peer{.reason = ReasonCode::not_authorized,
                              .why = "unknown user, and allow_anonymous is false"};
 const Admission unknown_username{.reason = ReasonCode::not_authorized,
-                                 .why = "unknown user, and refuse_unknown_usernames is on"};
+                                 .why = "unknown user, and strict_anonymous is on"};
 const Admission no_cert_username{.reason = ReasonCode::not_authorized,
-                                 .why = "no username from a certificate, and require_cert_username is on"};
+                                 .why = "no username from a certificate, and require_cert_auth is on"};
 
 /// The result when there are no users and no backends.
 const Admission& admission_of_unknown(const Config& zone, std::string_view username) {
   if (!zone.allow_anonymous) return unknown_peer;
-  return zone.refuse_unknown_usernames && !username.empty() ? unknown_username : anonymous;
+  return zone.strict_anonymous && !username.empty() ? unknown_username : anonymous;
 }
 
 /// A connection has only one exchange at a time.
@@ -65,7 +65,7 @@ const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect
   }
   // In a cluster, CONNECT is handled a second time once the session has been claimed.
   if (!channel.claimed) ++world_.metrics.client_authenticate;
-  if (channel.zone->require_cert_username && channel.peer->username.empty()) {
+  if (channel.zone->require_cert_auth && channel.peer->username.empty()) {
     count(no_cert_username);
     return &no_cert_username;
   }
