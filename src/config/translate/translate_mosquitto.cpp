@@ -81,6 +81,20 @@ std::string with_port(const std::string& host, const std::string& port) {
   return fmt::format(fmt::runtime(host.find(':') != std::string::npos ? "[{}]:{}" : "{}:{}"), host, port);
 }
 
+bool has_certified_names(const MosquittoOptions& listener) {
+  return has_tls(listener) && names_by_certificate(listener);
+}
+
+/// An option that mosquitto enforces with the TLS fields of a version 2 PROXY header; null if there is none.
+const MosquittoLine* proxied_tls_requirement(const MosquittoOptions& listener) {
+  const MosquittoLine* version = listener.find("enable_proxy_protocol");
+  if (version == nullptr || version->value == "1") return nullptr;
+  for (const char* word : {"require_certificate", "proxy_protocol_v2_require_tls"}) {
+    if (listener.says(word)) return listener.find(word);
+  }
+  return nullptr;
+}
+
 class MosquittoTranslator {
  public:
   MosquittoTranslator(MosquittoConf conf, const ReadText& read, const Machine& machine)
@@ -106,6 +120,7 @@ class MosquittoTranslator {
     // In mosquitto, an empty ACL file denies everything.
     if (!rules_.empty()) {
       set("acl_nomatch", "deny");
+      if (conf_.needs_2_1) set("acl_strict_patterns", "on");
       set("acl_filter_delivery", "on");
       set("acl_deny_will_action", "ignore");
     }
@@ -153,6 +168,7 @@ class MosquittoTranslator {
     if (!listener.host.empty() && listener.options.value("protocol") == "websockets")
       note(listener.line,
            "mosquitto 2.0 serves WebSocket on all addresses regardless; MeshMQ binds only this one");
+    note_certificates(listener.options);
     const std::string zone = zone_of(listener);
     for (const std::string& where : addresses_of(listener)) {
       const std::string key = fmt::format("listener.{}.{}", kind_of(listener), next_name());
@@ -160,6 +176,13 @@ class MosquittoTranslator {
       set(key + ".zone", zone);
       for (const auto& [name, value] : settings) set(fmt::format("{}.{}", key, name), value);
     }
+  }
+
+  void note_certificates(const MosquittoOptions& own) {
+    if (!own.says("use_identity_as_username") || has_tls(own) || own.says("require_certificate")) return;
+    note(
+        *own.find("use_identity_as_username"),
+        "as in mosquitto, this has no effect without certfile, so clients keep the usernames that they send");
   }
 
   /// external, external2, ...
@@ -214,9 +237,10 @@ class MosquittoTranslator {
     bool anonymous = access.says("allow_anonymous") && !(has_plugin && plugin_.is_go_auth);
     MosquittoSettings settings;
     if (!rules && !rules_.empty()) settings.emplace_back("enable_acl", "off");
-    const bool certified = has_tls(own) && names_by_certificate(own);
+    const bool certified = has_certified_names(own);
     if (certified || (anonymous && !users && !users_.empty() && !has_plugin))
       settings.emplace_back("bypass_auth_plugins", "true");
+    if (certified) settings.emplace_back("require_cert_auth", "on");
     if (own.says("use_username_as_clientid")) {
       settings.emplace_back("use_username_as_clientid", "true");
       if (anonymous && !certified) {
@@ -225,15 +249,7 @@ class MosquittoTranslator {
         anonymous = false;
       }
     }
-    if (anonymous && !certified && users)
-      note(*access.find("allow_anonymous"), "a client with an unknown username is also treated as anonymous");
-    // Until the users are imported, an anonymous client could claim a user's name and ACL rules.
-    if (anonymous && !certified && users && rules) {
-      danger(*access.find("allow_anonymous"),
-             "anonymous access is disabled until the users are imported: set it to true after `meshmq_ctl "
-             "data import`");
-      anonymous = false;
-    }
+    if (anonymous && !certified && users) settings.emplace_back("strict_anonymous", "on");
     settings.emplace_back("allow_anonymous", anonymous || certified ? "true" : "false");
     return settings;
   }
@@ -258,6 +274,11 @@ class MosquittoTranslator {
                      "it served an HTTP API; MeshMQ's API is at dashboard.listener.http");
     if (const MosquittoLine* device = own.find("bind_interface"))
       return lockout(*device, "specify an address of that interface instead");
+    if (const MosquittoLine* requirement = proxied_tls_requirement(own))
+      return lockout(*requirement, "the load balancer must enforce this instead (docs/migrate/mosquitto.md)");
+    if (!has_tls(own) && own.says("use_identity_as_username") && own.says("require_certificate"))
+      return lockout(*own.find("use_identity_as_username"),
+                     "certfile is not set, so no client can present a certificate");
     if (has_psk(own) && access.find("psk_file") == nullptr)
       return lockout(*own.find("psk_hint"), "psk_file is not set");
     if (const MosquittoLine* rules = access.find("acl_file"); rules != nullptr) {
@@ -268,7 +289,7 @@ class MosquittoTranslator {
     const MosquittoLine* users = access.find("password_file");
     if (users != nullptr && users->value != users_)
       return lockout(*users, "MeshMQ uses one user database for all listeners");
-    const bool nobody = users == nullptr && !access.says("allow_anonymous") && !names_by_certificate(own) &&
+    const bool nobody = users == nullptr && !access.says("allow_anonymous") && !has_certified_names(own) &&
                         plugins_of(listener).empty();
     return nobody && !users_.empty() ? std::optional<std::string>("mosquitto refuses all clients on it too")
                                      : std::nullopt;
@@ -430,6 +451,8 @@ class MosquittoTranslator {
       if (const auto* line = options->find("password_file"))
         note(*line, fmt::format("run `meshmq_ctl data import {}` on the running node to import its users",
                                 line->value));
+      if (const auto* line = options->find("acl_file"); line != nullptr && !conf_.needs_2_1)
+        note(*line, "if it is from mosquitto 2.1, set acl_strict_patterns = on");
       if (const auto* line = options->find("acl_file"))
         note(
             *line,

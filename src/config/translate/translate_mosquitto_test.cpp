@@ -143,6 +143,15 @@ TEST_F(MosquittoTest, CertificatesCountAsThere) {
   EXPECT_EQ(got.at("listener.ssl.external.tls_versions"), "tlsv1.3,tlsv1.2");
   EXPECT_TRUE(got.at("listener.ssl.external.ciphers").ends_with(":ECDHE-RSA-AES256-GCM-SHA384"));
   EXPECT_EQ(got.at("zone.external.bypass_auth_plugins"), "true") << "the certificate is enough";
+  EXPECT_EQ(got.at("zone.external.require_cert_auth"), "on");
+}
+
+TEST_F(MosquittoTest, AnIdentityWithoutTlsOpensNoListener) {
+  const std::string plain = "per_listener_settings true\nlistener 1883\nuse_identity_as_username true\n";
+  for (const char* rest :
+       {"require_certificate true\nallow_anonymous true\n", "listener 1884\npassword_file /p\n"})
+    EXPECT_EQ(settings(plain + rest)["listener.tcp.external.access.0"], "deny all") << rest;
+  EXPECT_FALSE(settings(plain + "allow_anonymous true\n").contains("listener.tcp.external.access.0"));
 }
 
 TEST_F(MosquittoTest, PreSharedKeysAreNoPlainTcp) {
@@ -203,19 +212,19 @@ TEST_F(MosquittoTest, WhatDecidesThereAndIsNotHereShuts) {
   EXPECT_NE(bridge.text.find("\nacl_file = /a\n"), std::string::npos) << "a bridge does not end the rest";
 }
 
-TEST_F(MosquittoTest, GuestsWaitForTheUsers) {
-  const std::string text = "listener 1883\nallow_anonymous true\npassword_file /p\n";
-  const Translation open = translate(text);
-  EXPECT_EQ(open.dangers, Lines()) << "whoever comes in may do everything";
+TEST_F(MosquittoTest, APasswordFileRefusesUnknownUsernames) {
+  const std::string open = "listener 1883\nallow_anonymous true\n";
+  const std::string users = open + "password_file /p\n";
+  EXPECT_FALSE(settings(open).contains("zone.external.strict_anonymous"));
   EXPECT_EQ(
-      open.notes,
-      Lines({"m.conf:2: allow_anonymous true: a client with an unknown username is also treated as anonymous",
-             "m.conf:3: password_file /p: run `meshmq_ctl data import /p` on the running node to import its "
+      translate(users).notes,
+      Lines({"m.conf:3: password_file /p: run `meshmq_ctl data import /p` on the running node to import its "
              "users"}));
-  EXPECT_NE(open.text.find("\nallow_anonymous = true\n"), std::string::npos);
-  const Translation ruled = translate(text + "acl_file /a\n");
-  EXPECT_EQ(ruled.dangers.size(), 1U);
-  EXPECT_NE(ruled.text.find("\nallow_anonymous = false\n"), std::string::npos);
+  for (const std::string& text : {users, users + "acl_file /a\n"}) {
+    EXPECT_EQ(translate(text).dangers, Lines());
+    EXPECT_EQ(settings(text)["allow_anonymous"], "true");
+    EXPECT_EQ(settings(text)["zone.external.strict_anonymous"], "on");
+  }
 }
 
 TEST_F(MosquittoTest, WhatItDoesNotKnowIsNamed) {
@@ -249,6 +258,14 @@ TEST_F(MosquittoTest, WordsOfItsVersion21Count) {
   for (const char* lockout :
        {"plugin_load a /lib/a.so\nlistener 1883\nplugin_use a\n", "listener 80\nprotocol http_api\n"})
     EXPECT_EQ(translate(std::string(lockout) + "allow_anonymous true\n").dangers.size(), 1U) << lockout;
+}
+
+TEST_F(MosquittoTest, PatternsAreStrictInFilesOfVersion21) {
+  const std::string text = "listener 1883\nacl_file /a\n";
+  EXPECT_FALSE(settings(text).contains("acl_strict_patterns"));
+  EXPECT_TRUE(translate(text).notes.at(0).ends_with("set acl_strict_patterns = on"));
+  for (const char* line : {"listener_allow_anonymous true\n", "plugin /lib/mosquitto_persist_sqlite.so\n"})
+    EXPECT_EQ(settings(text + line)["acl_strict_patterns"], "on") << line;
 }
 
 TEST_F(MosquittoTest, TheLogStaysHere) {
