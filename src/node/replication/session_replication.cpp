@@ -28,6 +28,11 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
   sessions.is_being_promoted = [this](const std::string& client_id) {
     return look_up(client_id) || awaits_primary(client_id);
   };
+  sessions.is_waiting = [this](const std::string& node) {
+    if (!replica_reports_.is_being_promoted(node) || !context_.cluster.running(node)) return false;
+    const replica_wire::Report* report = replica_reports_.report_of(node);
+    return report == nullptr || !report->settled;
+  };
   promotion_.on_absent = [this](const std::string& node, const replica_wire::SessionAbsent& absent) {
     node == context_.config.name ? receive(node, absent, now_) : context_.send(node, absent);
   };
@@ -106,7 +111,11 @@ void SessionReplication::settle(Now now) {
   const Duration timeout = context_.config.start_wait;
   const std::string promoter = replica_reports_.promoter_of(context_.config.name);
   // Time counts only while the promoting node has no room, so that its disk cannot block both copies.
-  if (stage_ == Stage::asking && has_room(promoter)) promoter_healthy_at_ = now.mono;
+  // A stopping node reports no room either, but it finishes or exits within cluster.handover_wait.
+  const bool may_finish =
+      !promoter.empty() &&
+      (has_room(promoter) || std::ranges::count(context_.cluster.available_peers(), promoter) == 0);
+  if (stage_ == Stage::asking && may_finish) promoter_healthy_at_ = now.mono;
   const TimePoint deadline =
       std::max(*asking_since_, promoter_healthy_at_) + timeout + context_.config.extra_replay_wait();
   if (stage_ == Stage::giving_up) {
@@ -118,7 +127,7 @@ void SessionReplication::settle(Now now) {
                          !replica_reports_.is_contested(context_.config.name);
   if (!all_known && waited < timeout) return;
   // Serving now would leave two of each session, to be merged one by one.
-  if (!promoter.empty() && (has_room(promoter) || now.mono < deadline || quorum.enabled())) {
+  if (!promoter.empty() && (may_finish || now.mono < deadline || quorum.enabled())) {
     if (waited >= timeout) context_.log.mark(marks::start_awaits_promotion);
     if (std::exchange(awaits_promotion_, true)) return;
     review_due_ = true;
@@ -550,7 +559,8 @@ void SessionReplication::watch_replicas(Now now) {
   if (there < wanted)
     wanted = std::clamp(membership.others().size() + membership.cleaned().size(), config.session_copies_min,
                         wanted);
-  if (there >= wanted || context_.journal.size() == 0 || ending_) replicated_at_ = now.mono;
+  const bool fails_over = !ready() && replica_reports_.is_being_promoted(config.name);
+  if (there >= wanted || context_.journal.size() == 0 || ending_ || fails_over) replicated_at_ = now.mono;
   std::string text;
   if (replicated_at_ + alarm_wait <= now.mono) {
     text = fmt::format("durable sessions have {} of {} replicas on other nodes (cluster.session_copies)",

@@ -144,9 +144,20 @@ std::optional<RowStamp> SessionDirectory::row_at(const std::string& node, std::s
 std::string SessionDirectory::running_holder(std::string_view client_id) const {
   for (const ClientTable::Holder& holder : holders(client_id)) {
     std::string node(context_.ports.node_of(holder.slot));
-    if (!node.empty() && context_.ports.running(node)) return node;
+    if (!node.empty() && context_.ports.running(node) && !has_failed_over(client_id, holder)) return node;
   }
   return {};
+}
+
+bool SessionDirectory::has_failed_over(std::string_view client_id, const ClientTable::Holder& holder) const {
+  const SessionMovesPorts& ports = context_.ports;
+  if (!ports.awaits_own_failover(std::string(ports.node_of(holder.slot)))) return false;
+  // A promoted session keeps the time of its original.
+  return std::ranges::any_of(holders(client_id), [&](const ClientTable::Holder& other) {
+    const std::string node(ports.node_of(other.slot));
+    return holder.row.stamp.time <= other.row.stamp.time &&
+           (node.empty() || (ports.running(node) && !ports.awaits_own_failover(node)));
+  });
 }
 
 std::optional<RowStamp> SessionDirectory::newest_running(std::string_view client_id) const {

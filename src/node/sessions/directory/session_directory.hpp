@@ -78,6 +78,8 @@ class SessionDirectory {
   std::optional<RowStamp> row_at(const std::string& node, std::string_view client_id) const;
   /// The other running node with the newest row; empty: none.
   std::string running_holder(std::string_view client_id) const;
+  /// The holder waits for its failover, and this session has already been promoted or replaced elsewhere.
+  bool has_failed_over(std::string_view client_id, const ClientTable::Holder& holder) const;
   /// The timestamp of the newest session on a running node, this one included.
   std::optional<RowStamp> newest_running(std::string_view client_id) const;
   /// Also true if this node has no row.

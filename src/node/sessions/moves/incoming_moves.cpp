@@ -121,7 +121,7 @@ void IncomingMoves::ask_holders(const std::string& client_id, Claim& claim) {
     // Sessions older than ours are merged later; the client need not wait for them.
     if (own && !own->over && holder.row.stamp < own->stamp) break;
     if (node.empty() || claim.without.contains({node, holder.row.stamp})) continue;
-    if (context_.ports.running(node)) {
+    if (context_.ports.running(node) && !context_.directory.has_failed_over(client_id, holder)) {
       ask_for_row(client_id, claim, node, holder.row);
     } else {
       claim.left_behind = true;
@@ -284,8 +284,13 @@ void IncomingMoves::session_returned(const std::string& client_id, Now now) {
 bool IncomingMoves::is_unavailable(const std::string& client_id) const {
   if (!context_.ports.refuses_second_session()) return false;
   const auto holders = context_.directory.holders(client_id);
-  return !holders.empty() &&
-         context_.ports.sessions_are_missing(std::string(context_.ports.node_of(holders.begin()->slot)));
+  if (holders.empty()) return false;
+  // A session that was promoted here in an early wave is slightly older than its original.
+  const RowStamp own = context_.directory.row_of(client_id).stamp;
+  if (is_promoted(own) && own.time == holders.front().row.stamp.time &&
+      !context_.outgoing.has_left(client_id))
+    return false;
+  return context_.ports.sessions_are_missing(std::string(context_.ports.node_of(holders.begin()->slot)));
 }
 
 void IncomingMoves::complete(Claims::iterator it, Now now) {
@@ -447,6 +452,8 @@ bool IncomingMoves::needs_replica(const std::string& client_id, const Claim& cla
     if (directory.has_session(client_id) && holder.row.stamp < directory.row_of(client_id).stamp) break;
     const std::string node(ports.node_of(holder.slot));
     if (node.empty() || claim.without.contains({node, holder.row.stamp})) continue;
+    if (ports.awaits_own_failover(node) && ports.is_in_promotion(client_id)) return true;
+    if (directory.has_failed_over(client_id, holder)) continue;
     if (ports.running(node)) return false;
     if (ports.promote_replica(node, client_id)) return true;
   }

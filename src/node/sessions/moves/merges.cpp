@@ -10,11 +10,20 @@
 
 namespace meshmq::node {
 
+namespace {
+
+/// An unanswered claim would block the session's client.
+bool answers_claims(const SessionMovesPorts& ports, const std::string& node) {
+  return ports.running(node) && !ports.awaits_own_failover(node);
+}
+
+}  // namespace
+
 void Merges::tick(Now now) {
   for (; !postponed_.empty() && postponed_.front().first <= now.mono; postponed_.pop_front())
     check(postponed_.front().second);
   for (auto it = unreachable_.begin(); it != unreachable_.end();) {
-    const bool back = context_.ports.running(it->first);
+    const bool back = answers_claims(context_.ports, it->first);
     if (back) unchecked_.merge(it->second);
     it = back ? unreachable_.erase(it) : std::next(it);
   }
@@ -37,7 +46,7 @@ bool Merges::claim_duplicates(const std::string& client_id, Now now) {
     // The row of a node that still relays to this session is that of a forwarding entry.
     if (node.empty() || own->stamp < holder.row.stamp || context_.arrivals.has_source(client_id, node))
       continue;
-    if (context_.ports.running(node)) {
+    if (answers_claims(context_.ports, node)) {
       older.emplace_back(std::move(node), holder.row);
     } else {
       unreachable_[node].insert(client_id);

@@ -52,6 +52,8 @@ class SessionMovesPorts {
   }
   /// A replica that may have the client's session is being promoted.
   virtual bool is_in_promotion(const std::string& /*client_id*/) { return false; }
+  /// The node has returned during the failover of its sessions, and hands none over until that ends.
+  virtual bool awaits_own_failover(const std::string&) const { return false; }
   /// See Config::clients_await_replay().
   virtual bool clients_await_replay() const { return false; }
   /// The node has been heard just now.

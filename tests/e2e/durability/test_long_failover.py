@@ -1,0 +1,79 @@
+"""While a failover copies a long queue, the sessions that it has already promoted are in service."""
+
+import os
+
+from durability.test_acknowledged import leave_session, wait_replicated
+from durability.test_recovery import tasks, throttle, unthrottle
+from harness import PATIENCE, SceneTest, eventually, main
+from support.health import alarms, not_ready
+
+# Commits wait for a replica, so the throttled link limits the failover.
+SETTINGS = {"cluster.start_wait": "1s", "cluster.session_copies_min": 1, "cluster.handover_wait": "100s"}
+DEVICES = ("early", "near", "far", "kicked")
+
+
+class LongFailover(SceneTest):
+    def begin_failover(self, mode):
+        owner, replica, _ = nodes = self.scene.cluster(3, settings={**SETTINGS, "cluster.partition_handling": mode})
+        for name in (*DEVICES, "sleeper"):
+            leave_session(owner, name, name)
+        wait_replicated(owner, "sleeper")
+        publisher = owner.client("publisher")
+        for name in DEVICES:
+            publisher.publish(name, "queued", qos=1)
+        publisher.publish_all("sleeper", [os.urandom(50_000).hex() for _ in range(300)])
+        throttle(replica)
+        owner.kill()
+        replica.wait_log("sessions of .* have resumed")
+        return nodes
+
+    def bring_back(self, owner):
+        owner.launch()
+        owner.wait_log("Waiting for the failover")
+
+    def end_failover(self, owner, replica):
+        self.assertIn("waiting for a failover", not_ready(owner))
+        self.assertNotIn("session_copies_missing", alarms(owner))
+        unthrottle(replica)
+        eventually(owner.read_ports, "the owner is ready")
+        self.assertIn("sessions on this disk have failed over", owner.log())
+
+    def resume(self, node, name, payload):
+        client = node.client(name, clean=False)
+        self.assertEqual(client.receive_payloads(1), [payload])
+        client.disconnect()
+
+    def test_the_promoting_node_accepts_the_client_of_a_promoted_session(self):
+        _, replica, _ = self.begin_failover("pause_minority")
+        self.resume(replica, "early", "queued")
+        self.assertNotIn("Failover: promoted", replica.log())
+        unthrottle(replica)
+
+    def test_a_waiting_node_does_not_block_its_former_clients(self):
+        owner, replica, third = self.begin_failover("pause_minority")
+        self.resume(third, "early", "queued")
+        self.bring_back(owner)
+        self.resume(replica, "near", "queued")
+        self.resume(third, "far", "queued")
+        third.client("late").publish("early", "new", qos=1)
+        self.resume(third, "early", "new")
+        third.ctl("clients", "kick", "kicked")
+        self.end_failover(owner, replica)
+        self.assertFalse(third.client("kicked", clean=False).session_present)
+
+    def test_a_node_keeps_waiting_while_the_promoting_node_stops(self):
+        owner, replica, third = self.begin_failover("keep_serving")
+        self.bring_back(owner)
+
+        def bytes_done():
+            return tasks(third).get((replica.name, "promoting", owner.name), {}).get("bytes_done", 0)
+
+        before = eventually(bytes_done, "the progress")
+        replica.process.terminate()
+        eventually(lambda: bytes_done() > before + 4_000_000, "a copy that outlasts cluster.start_wait")
+        self.end_failover(owner, replica)
+        self.assertEqual(replica.process.wait(PATIENCE), 0)
+
+
+if __name__ == "__main__":
+    main()
