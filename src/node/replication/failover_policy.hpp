@@ -60,8 +60,7 @@ class FailoverPolicy {
     }
     if (current && is_fenced(name)) return true;
     const Duration silence = context_.config.dead_node_wills;
-    const bool silent = silence > Duration(0) && node.seen + silence <= now.mono &&
-                        !context_.cluster.announced_shutdown(name);
+    const bool silent = silence > Duration(0) && node.seen + silence <= now.mono && !has_stopped(name);
     return (node.dead && current) || silent || now.mono < node.requested_until ||
            node.requested_from <= now.mono || !context_.cluster.membership().is_member(name);
   }
@@ -70,7 +69,7 @@ class FailoverPolicy {
   bool is_fenced(const std::string& name) const {
     const cluster::Cluster& cluster = context_.cluster;
     return cluster.quorum().enabled() && cluster.membership().is_member(name) &&
-           !cluster.membership().was_stopped(name) && !cluster.announced_shutdown(name);
+           !cluster.membership().was_stopped(name) && !has_stopped(name);
   }
   /// A member that this process has not met yet, and that may simply be slower to start.
   bool is_expected_back(const std::string& name, Now now) {
@@ -110,6 +109,10 @@ class FailoverPolicy {
     bool forgotten = false;
   };
 
+  /// The cluster forgets an announced shutdown when a new link opens, which is before the node runs again.
+  bool has_stopped(const std::string& name) const {
+    return context_.cluster.announced_shutdown(name) || end_of(name, incarnation_of(name)) == End::stopped;
+  }
   Node& of(const std::string& name, Now now) {
     return nodes_.try_emplace(name, Node{0, now.mono, now.mono}).first->second;
   }

@@ -1,6 +1,7 @@
 """While a failover copies a long queue, the sessions that it has already promoted are in service."""
 
 import os
+import time
 
 from durability.test_acknowledged import leave_session, wait_replicated
 from durability.test_recovery import tasks, throttle, unthrottle
@@ -73,6 +74,27 @@ class LongFailover(SceneTest):
         eventually(lambda: bytes_done() > before + 4_000_000, "a copy that outlasts cluster.start_wait")
         self.end_failover(owner, replica)
         self.assertEqual(replica.process.wait(PATIENCE), 0)
+
+
+class PlannedRestart(SceneTest):
+    def test_the_return_of_a_stopped_node_starts_no_failover(self):
+        settings = {"cluster.handover_wait": "0s", "cluster.dead_node_wills": "1s"}
+        owner, replica = self.scene.cluster(2, settings=settings)
+        leave_session(owner, "sleeper", "jobs")
+        # A slow link stays open for a while before the nodes have greeted each other.
+        slow = ["tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "16kbit", "burst", "500", "limit", "100k"]
+        for _ in range(3):
+            wait_replicated(owner, "sleeper")
+            owner.stop()
+            time.sleep(1)
+            if owner.host.run(slow, check=False).returncode != 0:
+                self.skipTest("this kernel cannot limit the rate of a link")
+            meetings = replica.log().count(f"Node {owner.name} up")
+            owner.launch()
+            eventually(lambda: replica.log().count(f"Node {owner.name} up") > meetings, "the greeting")
+            unthrottle(owner)
+            eventually(owner.read_ports, "the owner is ready")
+            self.assertNotIn("Failover", replica.log())
 
 
 if __name__ == "__main__":
