@@ -297,6 +297,8 @@ bool Excuses::group_was_disturbed(const Delivery& delivery) const {
 }
 
 bool Excuses::fell_due_in_failure(const Delivery& delivery) const {
+  // A full disk alone repeats nothing.
+  if (!history_.any(unreachable, {0})) return false;
   const Ledger::Entry& entry = ledger_.entries()[delivery.message];
   const Micros due = entry.published_at + (plan_.clocks ? 0 : entry.publication.delay_s * 1_s);
   const auto takes_part = [&](const Outage& outage) {
