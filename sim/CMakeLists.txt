@@ -104,3 +104,11 @@ meshmq_sim_failure(known_combined_688 ": 8 violations.* d8 .second filter. never
 # After a stop of all nodes, one serves alone and gives a client a second session. The merge repeats a message whose
 # PUBREC the first session has missed, and graceful stops excuse no duplicate.
 meshmq_sim_failure(known_combined_3697 ": 1 violations.* d3 receives 39 twice " --combined --seed 3697)
+# The same for a publisher, whose second session takes its retransmission for a new message.
+meshmq_sim_failure(known_maintenance_1140 ": 3 violations.* d1 receives 182 twice "
+                   --combined --faults maintenance --with qos2,shared,delayed --seed 1140)
+# A new owner fails before it has confirmed a move. The former owner takes the session back, and its merge with the
+# promoted replica undoes an UNSUBSCRIBE.
+meshmq_sim_failure(known_combined_5880 ": 15 violations.* d2 receives 128 after its UNSUBACK" --combined --seed 5880)
+# The check expects a fence 45 s after a disk begins to hang, but the node counts from its first unfinished write.
+meshmq_sim_failure(known_combined_5931 ": 1 violations.* n1@sim keeps its sessions" --combined --seed 5931)
