@@ -33,14 +33,11 @@ WAIT_WITHOUT_SUBPROTOCOL = 0.5
 # What may be different, and the words by which the command says so.
 DIFFERENT = (
     (r"subscribes to #$", "rejects a subscription that is broader than the ACL allows"),
-    (r"^an unknown user$", "a client with an unknown username is also treated as anonymous"),
     (r"large message$", "disconnects a client that exceeds the limit"),
     (r"message to \$SYS/x$", "topics that begin with \\$SYS remain inaccessible"),
     (r"", "`listener .*` denies all clients"),
     (r"a stranger|a guest", "applies it only if there is a `listener`"),
 )
-# What the command says that is to be done by hand.
-GUESTS_LATER = "set it to true after `meshmq_ctl data import`"
 
 
 class Translated(Node):
@@ -189,8 +186,6 @@ class SideBySide(SceneTest):
         node = self.start(here, done.stdout.replace("/m.sock", "/node.sock"))
         if "to import its users" in said:
             node.ctl("data", "import", self.files / "passwd")
-        if GUESTS_LATER in said:
-            node.ctl("conf", "set", "allow_anonymous=true")
         named = re.findall(r"^(?:listener|port) (\d+)", text, re.MULTILINE)
         ports = sorted({int(port) for port in named if port != "0"}) or [1883]
         self.wait_open(there, ports, mosquitto)
