@@ -102,7 +102,8 @@ void Promotion::reset() {
 
 bool Promotion::lacks(const std::string& client_id) const {
   if (express_.resumed.contains(client_id)) return true;
-  if (stage_ == Stage::sorting) return false;
+  // An unreadable row may be that of the client's session.
+  if (stage_ == Stage::sorting || !reader_.all_rows_were_readable()) return false;
   return pending_ ? !pending_->contains(client_id) : reader_.lacks(client_id);
 }
 

@@ -44,7 +44,13 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
       std::erase_if(client_ids, [](const std::string& id) { return broker::is_lane(id); });
     on_movable(client_ids, now);
   };
-  sessions.is_missing = std::bind_front(&SessionReplication::is_missing, this);
+  // While a current replica is being promoted, promote_replica() tells for each client whether it must wait.
+  sessions.is_missing = [this](const std::string& node) {
+    return is_missing(node) && !replica_reports_.any_replica([&](const ReplicaInfo& replica) {
+      return replica.primary == node && replica.state >= ReplicaInfo::State::promoting && replica.exact &&
+             !replica_reports_.is_outdated(replica) && !context_.cluster.seen_by_others(node);
+    });
+  };
   promotion_.on_duplicates = [this](const replica_wire::Duplicates& duplicates, Now now) {
     context_.broadcast(duplicates);
     receive({}, duplicates, now);

@@ -3,10 +3,12 @@
 import os
 import time
 
+from access.test_session_binding import attempt
 from durability.test_acknowledged import leave_session, wait_replicated
 from durability.test_recovery import tasks, throttle, unthrottle
 from harness import PATIENCE, SceneTest, eventually, main
 from support.health import alarms, not_ready
+from support.key_rows import DENIED, OK
 
 # Commits wait for a replica, so the throttled link limits the failover.
 SETTINGS = {"cluster.start_wait": "1s", "cluster.session_copies_min": 1, "cluster.handover_wait": "100s"}
@@ -14,8 +16,10 @@ DEVICES = ("early", "near", "far", "kicked")
 
 
 class LongFailover(SceneTest):
-    def begin_failover(self, mode):
-        owner, replica, _ = nodes = self.scene.cluster(3, settings={**SETTINGS, "cluster.partition_handling": mode})
+    def begin_failover(self, mode, binding="off", connected=()):
+        settings = {**SETTINGS, "cluster.partition_handling": mode, "auth.bind_sessions": binding}
+        owner, replica, _ = nodes = self.scene.cluster(3, settings=settings)
+        self.connected = [owner.client(name) for name in connected]
         for name in (*DEVICES, "sleeper"):
             leave_session(owner, name, name)
         wait_replicated(owner, "sleeper")
@@ -48,6 +52,15 @@ class LongFailover(SceneTest):
         _, replica, _ = self.begin_failover("pause_minority")
         self.resume(replica, "early", "queued")
         self.assertNotIn("Failover: promoted", replica.log())
+        unthrottle(replica)
+
+    def test_clients_without_a_durable_session_do_not_wait_for_the_failover(self):
+        _, replica, third = self.begin_failover("pause_minority", "on", connected=("sensor", "meter"))
+        self.assertEqual(attempt(third, "other", client_id="early"), DENIED)
+        self.assertEqual(attempt(third, None, client_id="sensor"), OK)
+        self.assertEqual(attempt(replica, None, clean=False, client_id="meter"), OK)
+        self.assertNotIn("Failover: promoted", replica.log())
+        self.assertNotEqual(attempt(third, "other", client_id="sleeper"), OK)
         unthrottle(replica)
 
     def test_a_waiting_node_does_not_block_its_former_clients(self):

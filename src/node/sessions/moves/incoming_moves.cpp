@@ -290,7 +290,10 @@ bool IncomingMoves::is_unavailable(const std::string& client_id) const {
   if (is_promoted(own) && own.time == holders.front().row.stamp.time &&
       !context_.outgoing.has_left(client_id))
     return false;
-  return context_.ports.sessions_are_missing(std::string(context_.ports.node_of(holders.begin()->slot)));
+  SessionMovesPorts& ports = context_.ports;
+  const std::string node(ports.node_of(holders.front().slot));
+  return ports.sessions_are_missing(node) ||
+         (!node.empty() && !ports.running(node) && ports.promote_replica(node, client_id));
 }
 
 void IncomingMoves::complete(Claims::iterator it, Now now) {
