@@ -691,6 +691,8 @@ export const zhSettings: Record<string, string> = {
   "Iteration count for new SCRAM credentials": "SCRAM 的迭代次数，越大越难破解；仅对新密码生效",
   "Maximum number of concurrent password checks, and of concurrent SCRAM exchanges; further clients are refused with Server busy":
     "同时进行密码校验的客户端数，SCRAM 另计同样数量；超出的客户端会被告知服务器繁忙",
+  "Refuse a queued login without checking it if its client closes or half-closes the connection":
+    "客户端关闭或半关闭连接时，直接拒绝其排队中的登录，不再校验",
   "Timeout for authenticating a client, and for each client response in enhanced authentication":
     "一次认证的最长时间，也是增强认证中客户端应答的最长时间",
   "Database servers, as a comma-separated list of host:port": "服务器（主机:端口），以逗号分隔",

@@ -13,7 +13,7 @@ from mqtt_client import Client
 from pki import Authority
 from scram import Scram
 from support import database_servers, dynsec
-from support.findings import cure
+from support.findings import cure, follow_advice
 from support.key_rows import BAD_PASSWORD, DENIED, OK
 from websocket import WebSocket
 
@@ -114,6 +114,7 @@ class Departures(WithAnn):
             begin(client, password=password).socket.shutdown(socket.SHUT_WR)
         self.assertEqual([client.wait_connack() for client in clients], [BAD_PASSWORD] * 99 + [OK])
         self.assertEqual(self.server.log().count("auth.drop_closed_logins = on"), 1)
+        follow_advice(self.server, "recommended/auth.drop_closed_logins")
 
     def test_no_key_exchange_for_a_client_that_left_the_backlog(self):
         hello = ssl.MemoryBIO()
