@@ -145,6 +145,8 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   /// Stores a message for the unreachable nodes. True: HintedHandoff has written it.
   bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);
   bool routes_are_unknown();
+  /// A member that was never met has failed over, but may return with groups that its replica lacked.
+  bool groups_may_return();
   void watch_hint_limit();
   void deliver_picks(const Envelope& envelope);
   void take_back();

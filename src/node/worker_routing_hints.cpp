@@ -37,7 +37,7 @@ bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& r
     worker_.log.mark(marks::group_hint_stored);
     if (is_full && !hint_replay_.sessions_are_missing()) worker_.log.mark(marks::group_hint_exceeds_limit);
   }
-  if (routes_are_unknown() && handoff_.has_unmet_for(message->topic())) {
+  if ((routes_are_unknown() || groups_may_return()) && handoff_.has_unmet_for(message->topic())) {
     worker_.log.mark(marks::unknown_group_hint);
     shared_.hints().add_unmatched(message, match_, now_);
   }
@@ -47,6 +47,10 @@ bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& r
 
 bool WorkerRouting::routes_are_unknown() {
   return shared_.hints().durable() && handoff_.has_unmet() && !hint_replay_.complete();
+}
+
+bool WorkerRouting::groups_may_return() {
+  return shared_.hints().durable() && handoff_.has_unmet() && !hint_replay_.may_have_more().empty();
 }
 
 /// Hints for durable sessions are never dropped. From half of their limit on, the replicas of the missing
@@ -202,8 +206,9 @@ void WorkerRouting::send_barrier() {
 void WorkerRouting::tick_hints() {
   send_barrier();
   if (hint_replay_.unflushed().take_barrier_wanted()) worker_.ports.to_control(FlushBarrierWanted{});
-  shared_.replay_unmatched(!routes_are_unknown(), now_,
+  shared_.replay_unmatched(!routes_are_unknown() && !groups_may_return(), now_,
                            [this](cluster::RouteMatch& match) { queues_.skip_consumers(match); });
+  if (!routes_are_unknown()) shared_.expire_unmatched(now_);
   if (!draining_.empty()) shared_.note_missing_members(now_);
   if (shared_.hints().replicated()) shared_.tick(complete_, now_);
   handoff_.tick(now_);

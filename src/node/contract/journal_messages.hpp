@@ -225,6 +225,8 @@ struct SessionPlacement {
   bool awaits_promotion = false;  ///< for so long that not every peer still stores hints for them
   bool promoting = false;         ///< some node is promoting a replica
   std::vector<std::string> partly_promoted{};  ///< nodes of which a wave of sessions waits for its hints
+  /// The `promoted` members whose replica may have been behind, so that they can return with other sessions.
+  std::vector<std::string> may_have_more{};
   /// As `complete`, but nodes may have stopped gracefully: no session runs on two nodes.
   bool unambiguous = false;
   bool holds_commits = false;  ///< see ReplicationStreams::holds_commits()

@@ -32,6 +32,7 @@ Repetition repetition_after(SessionPlacement before, const SessionPlacement& aft
   if (before == after) return Repetition::none;
   before.promoted = after.promoted;
   before.partly_promoted = after.partly_promoted;
+  before.may_have_more = after.may_have_more;
   return before == after ? Repetition::for_wave : Repetition::for_all;
 }
 

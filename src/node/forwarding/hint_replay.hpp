@@ -52,6 +52,7 @@ class HintReplay {
   const std::vector<Slot>& replay_targets() const { return placement_->replay_targets; }
   const std::vector<std::string>& stale_routes() const { return placement_->stale_routes; }
   const std::vector<std::string>& partitioned() const { return placement_->partitioned; }
+  const std::vector<std::string>& may_have_more() const { return placement_->may_have_more; }
   const std::vector<Slot>& provisional() const { return placement_->provisional; }
   /// Whether a new message for that node needs a replay.
   bool is_wanted(const std::string& node) const;

@@ -90,12 +90,21 @@ bool ReplicaReports::is_outdated(const ReplicaInfo& replica) const {
   return it != statuses_.end() && it->second.term > replica.position.term;
 }
 
-bool ReplicaReports::is_promoted(const std::string& primary) const {
+const JournalStatus* ReplicaReports::latest_status(const std::string& primary) const {
   const JournalStatus* latest = nullptr;
   for (const auto& [log, status] : statuses_) {
     if (status.primary == primary && (latest == nullptr || latest->term < status.term)) latest = &status;
   }
+  return latest;
+}
+
+bool ReplicaReports::is_promoted(const std::string& primary) const {
+  const JournalStatus* latest = latest_status(primary);
   return latest != nullptr && latest->promoted.term >= latest->term;
+}
+
+bool ReplicaReports::was_promoted_inexactly(const std::string& primary) const {
+  return is_promoted(primary) && latest_status(primary)->promoted.batch != UINT64_MAX;
 }
 
 std::string ReplicaReports::promoter_of(const std::string& primary) const {

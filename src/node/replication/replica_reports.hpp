@@ -42,6 +42,8 @@ class ReplicaReports {
   bool is_outdated(const ReplicaInfo& replica) const;
   /// The latest term of this primary's latest journal has been promoted.
   bool is_promoted(const std::string& primary) const;
+  /// The promoted replica of this primary may have been behind, so the primary's disk can hold more sessions.
+  bool was_promoted_inexactly(const std::string& primary) const;
   /// The running node that promotes a replica of this primary; empty: none does.
   std::string promoter_of(const std::string& primary) const;
   bool is_being_promoted(const std::string& primary) const { return !promoter_of(primary).empty(); }
@@ -58,6 +60,7 @@ class ReplicaReports {
   }
 
  private:
+  const JournalStatus* latest_status(const std::string& primary) const;
   using Incarnations = std::map<std::string, std::uint64_t>;
 
   void note_peer(const std::string& node, std::uint64_t incarnation);

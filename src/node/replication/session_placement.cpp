@@ -105,6 +105,7 @@ void SessionReplication::locate_absent(const std::string& node, SessionPlacement
   const bool promoted =
       !has_replica && replica_reports_.is_promoted(node) && !context_.cluster.seen_by_others(node);
   (promoted ? found.promoted : found.missing).push_back(node);
+  if (promoted && replica_reports_.was_promoted_inexactly(node)) found.may_have_more.push_back(node);
   const std::uint64_t met = failover_.incarnation_of(node);
   const std::uint64_t last_known = met != 0 ? met : supplied_incarnation(node);
   // Routes end with a node's membership, and are incomplete if the node returned with less data.

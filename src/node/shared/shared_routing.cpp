@@ -180,6 +180,15 @@ void SharedRouting::tick(bool complete, Now now) {
   std::erase_if(hints_.waiting(), [](const auto& item) { return item.second.empty(); });
 }
 
+void SharedRouting::expire_unmatched(Now now) {
+  for (auto& all = hints_.unmatched(); !all.empty(); all.pop_front()) {
+    const bool is_old = all.front().hint.since + config_.forward_keep <= now.mono;
+    if (!is_old && hints_.bytes() < config_.forward_keep_bytes / 4) return;
+    hints_.erase(all.front().hint);
+    discards_.add(broker::Discard::unmet_node);
+  }
+}
+
 void SharedRouting::replay_unmatched(bool all_known, Now now,
                                      const std::function<void(cluster::RouteMatch&)>& narrow) {
   if (!std::exchange(routes_changed_, false) && !all_known) return;

@@ -81,6 +81,9 @@ class SharedRouting {
   /// Matches the hints for unknown routes again. `all_known`: for the last time.
   void replay_unmatched(bool all_known, Now now,
                         const std::function<void(cluster::RouteMatch&)>& narrow = {});
+  /// Bounds the hints for unknown routes while no durable session is known to be missing, and no publisher is
+  /// refused: by cluster.forward_keep, and by a quarter of cluster.forward_keep_bytes.
+  void expire_unmatched(Now now);
 
   /// Messages for which no member was found.
   std::uint64_t dropped() const { return discards_.total(); }
