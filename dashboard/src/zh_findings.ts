@@ -104,7 +104,8 @@ export const zhFindings: Record<string, string> = {
   "Raise zone.*.session_expiry_interval for MQTT 3 clients, or the Session Expiry Interval that MQTT 5 clients send.":
     "请为 MQTT 3 客户端提高 zone.*.session_expiry_interval，或提高 MQTT 5 客户端发送的会话过期间隔。",
   "clients and subscriptions outlast the change that forbids them": "权限被撤销后，客户端和订阅仍然保留",
-  "a reconnect storm spends password checks on clients that have left": "重连风暴中会为已离开的客户端校验密码",
+  "a reconnect storm spends password checks on clients that have left":
+    "重连风暴中会为已离开的客户端校验密码",
   "any user can take over or erase another's session by using its client ID":
     "任何用户都能使用他人的客户端 ID 接管或清除其会话",
   "nodes of an earlier version ignore auth.bind_sessions ({nodes})":
