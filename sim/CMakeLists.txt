@@ -105,11 +105,30 @@ meshmq_sim_failure(known_combined_688 ": 8 violations.* d8 .second filter. never
 # After a stop of all nodes, one serves alone and gives a client a second session. The merge repeats a message whose
 # PUBREC the first session has missed, and graceful stops excuse no duplicate.
 meshmq_sim_failure(known_combined_3697 ": 1 violations.* d3 receives 39 twice " --combined --seed 3697)
+meshmq_sim_failure(known_combined_16848 ": 2 violations.* d0 receives 358 twice " --combined --seed 16848)
 # The same for a publisher, whose second session takes its retransmission for a new message.
 meshmq_sim_failure(known_maintenance_1140 ": 3 violations.* d1 receives 182 twice "
                    --combined --faults maintenance --with qos2,shared,delayed --seed 1140)
 # A new owner fails before it has confirmed a move. The former owner takes the session back, and its merge with the
 # promoted replica undoes an UNSUBSCRIBE.
 meshmq_sim_failure(known_combined_5880 ": 15 violations.* d2 receives 128 after its UNSUBACK" --combined --seed 5880)
+# Such a merge can also repeat the queued messages.
+meshmq_sim_failure(known_combined_7905 ": 1 violations.* d1 receives 93 twice " --combined --seed 7905)
+meshmq_sim_failure(known_combined_11289 ": 1 violations.* d0 receives 185 twice " --combined --seed 11289)
 # The check expects a fence 45 s after a disk begins to hang, but the node counts from its first unfinished write.
 meshmq_sim_failure(known_combined_5931 ": 1 violations.* n1@sim keeps its sessions" --combined --seed 5931)
+meshmq_sim_failure(known_combined_16291 ": 1 violations.* n4@sim keeps its sessions" --combined --seed 16291)
+# A QoS 1 message that its publisher has resent arrives early, as documented, but no excuse covers this case.
+meshmq_sim_failure(known_combined_2404 ": 1 violations.* d2 receives 203 after 209" --combined --seed 2404)
+# A node stops on a full disk, and a shared subscription then gets a message again.
+meshmq_sim_failure(known_combined_13790 ": 2 violations.* d1 receives 231 twice " --combined --seed 13790)
+# A client gets a second session while the failover of its first one is late.
+meshmq_sim_failure(known_combined_17238 ": 1 violations.* d2 lost its session" --combined --seed 17238)
+# The causes of these duplicates and reorderings are not known.
+meshmq_sim_failure(known_combined_7103 ": 1 violations.* d1 receives 153 after 155" --combined --seed 7103)
+meshmq_sim_failure(known_combined_11880 ": 2 violations.* d4 receives 370 after 380" --combined --seed 11880)
+meshmq_sim_failure(known_combined_14429 ": 1 violations.* d2 receives 121 after 124" --combined --seed 14429)
+meshmq_sim_failure(known_combined_14648 ": 1 violations.* d0 receives 145 twice " --combined --seed 14648)
+meshmq_sim_failure(known_combined_16847 ": 6 violations.* d5 receives 28 twice " --combined --seed 16847)
+meshmq_sim_failure(known_combined_17997 ": 2 violations.* d5 receives 40 twice " --combined --seed 17997)
+meshmq_sim_failure(known_combined_18787 ": 6 violations.* d3 receives 162 after its UNSUBACK" --combined --seed 18787)
