@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from brokers import Mosquitto
 from lib.secure_brokers import SecureMosquitto, generated, mosquitto_version, start_all
 from lib.secure_loads import Nodes, everyday
-from lib.secure_storm import DEVICES_PER_PROCESS, HANDSHAKES_MAX, TIMEOUT_SECONDS, storm
+from lib.secure_storm import TIMEOUT_SECONDS, storm
 from lib.workload_brokers import MESHMQ, kill
 from report import ROOT, Report, add_out, place
 from workloads import name_and_value, spread
@@ -76,9 +76,8 @@ def measure_storms(report: Report, options: argparse.Namespace) -> bool:
     count, passed = options.fleet, True
     report.section(
         "A fleet reconnects",
-        f"""All nodes are killed and restarted. Then {count:,} devices return, each from its own address to a random
-        node, with up to {HANDSHAKES_MAX} handshakes at a time per {DEVICES_PER_PROCESS:,} devices. They wait
-        {TIMEOUT_SECONDS} s for CONNACK and retry at once, for at most {options.timeout:g} s.
+        f"""All nodes are killed and restarted. Then {count:,} devices return at once, each from its own address to a
+        random node. They wait {TIMEOUT_SECONDS} s for CONNACK and retry at once, for at most {options.timeout:g} s.
         The last three columns are per device.""",
     )
     report.table("broker", "connected", "seconds", "CPU, µs", "attempts", "hashes")

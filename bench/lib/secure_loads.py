@@ -20,31 +20,29 @@ setattr(asyncio.sslproto.SSLProtocol, "max_size", 4096)
 Nodes = Sequence[SecureNode]
 
 
+def source_of(number: int) -> tuple[str, int]:
+    return f"127.{1 + number // 62500}.{number // 250 % 250}.{number % 250 + 1}", 0
+
+
+def connect_packet(name: str, password: bytes = PASSWORD) -> bytes:
+    return packet(0x10, CONNECT_HEADER + 2 * text(name.encode()) + text(password))
+
+
 class SecureDevice(Device):
     """One connection."""
 
     def __init__(self, number: int, node: SecureNode) -> None:
         super().__init__(f"d{number}", node.port, ack_delay=0)
         self.host, self.password = node.host, PASSWORD
-        self.source = f"127.{1 + number // 62500}.{number // 250 % 250}.{number % 250 + 1}", 0
-
-    async def shake_hands(self) -> None:
-        loop = asyncio.get_running_loop()
-        await loop.create_connection(lambda: self, self.host, self.port, ssl=TLS, local_addr=self.source)
-
-    async def log_in(self) -> None:
-        await self._request(packet(0x10, CONNECT_HEADER + 2 * text(self.name.encode()) + text(self.password)))
+        self.source = source_of(number)
 
     async def connect(self) -> None:
-        await self.shake_hands()
-        await self.log_in()
+        loop = asyncio.get_running_loop()
+        await loop.create_connection(lambda: self, self.host, self.port, ssl=TLS, local_addr=self.source)
+        await self._request(connect_packet(self.name, self.password))
 
     async def report(self) -> None:
         await self.publish(f"devices/{self.name}/state", bytes(100))
-
-    def abort(self) -> None:
-        if hasattr(self, "_transport") and not self._closed.is_set():
-            self._transport.abort()
 
 
 def cpu_seconds(nodes: Nodes) -> float:
