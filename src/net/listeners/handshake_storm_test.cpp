@@ -19,7 +19,7 @@ struct HandshakeCounts {
 };
 
 /// Occupies its worker as the signature of a very large key does.
-/// Its removal is slow too, which stands for the other work of a busy worker.
+/// Destroying the stage is slow too, which stands for the other work of a busy worker.
 class SlowKeyExchange final : public Stage {
  public:
   explicit SlowKeyExchange(HandshakeCounts& counts) : counts_(counts) { ++counts_.accepted; }

@@ -55,7 +55,7 @@ class Delayed {
 
   LwwRows& rows() { return rows_; }
 
-  /// False: the limit is reached. An `admitted` message may exceed it.
+  /// Returns false if the table is full. An `admitted` message is stored even then.
   bool add(const mqtt::MessagePtr& message, WallMillis due, Now now, bool admitted = false);
   bool is_full() const { return config_.delayed_max != 0 && size() >= config_.delayed_max; }
   /// Publishes the messages that are due. `running_nodes` is sorted and includes this node; `alone`: there

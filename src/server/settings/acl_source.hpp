@@ -28,7 +28,7 @@ std::string effective_acl(const config::Access& options);
 Result<std::string> make_acl_copy(const std::string& path);
 /// The file, or the default rules if `path` is empty.
 access::AclFile read_acl(const std::string& path);
-/// The same with acl_strict_patterns applied, for judging clients.
+/// Reads the ACL as it is enforced, with acl_strict_patterns applied.
 access::AclFile read_acl(const std::string& path, const config::Access& options);
 
 /// A warning if a rule of the file keeps acl_nomatch = deny from ever applying; otherwise empty.
