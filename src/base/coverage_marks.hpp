@@ -110,6 +110,9 @@ inline constexpr CoverageMark slow_replay_awaited{"sessions wait for a replay fo
 inline constexpr CoverageMark express_wave{"requested sessions resume while their replica is being read"};
 inline constexpr CoverageMark lane_promoted{"a lane fails over"};
 inline constexpr CoverageMark promoted_will_kept{"a promoted session keeps a will that no peer has"};
+inline constexpr CoverageMark client_awaits_restart{"a client waits for a member that has not restarted yet"};
+inline constexpr CoverageMark unsubscribe_survives_merge{
+    "a merge leaves out a subscription that has ended since a move"};
 inline constexpr CoverageMark disk_fenced{"a node with a hanging disk fences itself"};
 
 // --- partitions

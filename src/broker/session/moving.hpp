@@ -15,6 +15,7 @@
 #include "broker/session/held_messages.hpp"
 #include "broker/session/new_subscriptions.hpp"
 #include "broker/session/outbox_ranges.hpp"
+#include "broker/session/predecessors.hpp"
 #include "broker/session/received_messages.hpp"
 #include "broker/session/recent_messages.hpp"
 #include "broker/session/residence.hpp"
@@ -75,6 +76,7 @@ struct Arrival {
   /// An older session is unreachable, so QoS 2 ids are remembered until the two are merged.
   bool remember = false;
   FormerOwners former_owners;
+  Predecessors predecessors;
   NewSubscriptions new_subscriptions;
   OutboxRanges offered;
   Residence residence;             ///< only if it has former owners

@@ -14,12 +14,11 @@ bool matches_one_of(const std::vector<std::string>& filters, std::string_view to
                      [&](const std::string& filter) { return topic::matches(filter, topic); });
 }
 
-/// A session gets one copy for each of its shared groups, besides that for its other subscriptions.
+}  // namespace
+
 std::uint64_t received_id(const Outgoing& outgoing) {
   return outgoing.message->id() + (outgoing.group ? hash_bytes(outgoing.group->text()) : 0);
 }
-
-}  // namespace
 
 ReceivedMessages::Merge& ReceivedMessages::merge() {
   if (!merge_) merge_ = std::make_unique<Merge>();

@@ -50,6 +50,9 @@ class SiblingCopies {
   std::uint32_t identifier_ = 0;  ///< of its first copy
 };
 
+/// A session gets one copy for each of its shared groups, besides that for its other subscriptions.
+std::uint64_t received_id(const Outgoing& outgoing);
+
 /// The id of a copy that was sent at QoS 0, which the journal does not record.
 inline std::uint64_t downgraded_id(const mqtt::Message& message) {
   return ~message.id();

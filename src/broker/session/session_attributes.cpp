@@ -31,7 +31,8 @@ enum class AttributeTag : std::uint8_t {
   client_attributes = 9,
   access = 10,
   suspended = 11,
-  stream = 14
+  stream = 14,
+  predecessors = 15
 };
 
 template <class Write>
@@ -92,6 +93,9 @@ void write_tagged_attributes(ByteWriter& out, const Session& session, const Move
   if (session.arrival && !session.arrival->offered.empty())
     write_attribute(out, AttributeTag::outbox_ranges,
                     [&](ByteWriter& w) { session.arrival->offered.write(w); });
+  if (session.arrival && !session.arrival->predecessors.empty())
+    write_attribute(out, AttributeTag::predecessors,
+                    [&](ByteWriter& w) { session.arrival->predecessors.write(w); });
   if (session.has_access_state()) write_access_attributes(out, session);
   if (const StreamState* stream = session.stream_state())
     write_attribute(out, AttributeTag::stream, [&](ByteWriter& w) { stream->write(w); });
@@ -124,6 +128,9 @@ bool read_attribute(AttributeTag tag, std::string_view value, SessionAttributes&
       break;
     case AttributeTag::outbox_ranges:
       attributes.offered.read(r);
+      break;
+    case AttributeTag::predecessors:
+      attributes.predecessors.read(r);
       break;
     case AttributeTag::access:
       attributes.access_flags = r.u8();

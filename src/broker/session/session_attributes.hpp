@@ -9,6 +9,7 @@
 #include "broker/contract/settings/saved_zone.hpp"
 #include "broker/session/new_subscriptions.hpp"
 #include "broker/session/outbox_ranges.hpp"
+#include "broker/session/predecessors.hpp"
 #include "broker/session/stream_state.hpp"
 #include "broker/session/suspension.hpp"
 #include "topic/placeholders.hpp"
@@ -50,6 +51,7 @@ struct SessionAttributes {
   WallMillis suspended_since = 0;
   SuspendedFilters suspended{};
   std::optional<StreamState> stream{};
+  Predecessors predecessors{};
 };
 
 /// The session must have a zone.

@@ -31,6 +31,7 @@ bool SessionTransfer::stage(std::string_view snapshot, BacklogId backlog, Subscr
 }
 
 Session& SessionTransfer::install(IncomingSession& incoming, Origin origin, Now now) {
+  if (origin == Origin::move) incoming.attributes.predecessors.add(incoming.fingerprint());
   if (incoming.staged) {
     SubscriptionTable::hand_over(*incoming.staged->placeholder, *incoming.session);
     SharedGroups::hand_over(*incoming.staged->placeholder, *incoming.session);
@@ -48,6 +49,7 @@ Session& SessionTransfer::install(IncomingSession& incoming, Origin origin, Now 
   remember_waiting(session);
   session.arrival->new_subscriptions = incoming.attributes.new_subscriptions;
   session.arrival->offered = incoming.attributes.offered;
+  session.arrival->predecessors = incoming.attributes.predecessors;
   if (incoming.attributes.move) session.arrival->created_after = incoming.attributes.move->created_after;
   session.installed_at = session.subscribed_at = world_.dispatcher.recent().end();
   // Nobody relays. Hints that other nodes have stored are delivered unless the session has them.

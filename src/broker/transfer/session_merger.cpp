@@ -44,25 +44,61 @@ void strip_subscriptions(IncomingSession& incoming) {
   strip_suspension(*incoming.session);
 }
 
+bool is_subscribed(World& world, Session& session, std::string_view filter) {
+  return topic::is_shared(filter) ? world.groups.contains(session, filter)
+                                  : world.subscriptions.contains(session, filter);
+}
+
+MessageIds waiting_group_messages(Session& session) {
+  MessageIds ids;
+  const auto note = [&](const Outgoing& outgoing) {
+    if (outgoing.group && outgoing.message->id() != 0) ids.insert(received_id(outgoing));
+  };
+  for (const InflightEntry* entry : session.inflight.in_order()) note(entry->outgoing);
+  if (session.queue) session.queue->for_each(note);
+  return ids;
+}
+
 /// Where both have a filter, the state in `session` wins.
 void merge_access_state(World& world, Session& session, const Session& other) {
   if (other.revocation_pending) session.revocation_pending = true;
   if (other.lost_subscription) session.lost_subscription = true;
   if (other.suspension() == nullptr) return;
   for (const auto& [filter, options] : other.suspension()->filters) {
-    const bool is_active = topic::is_shared(filter) ? world.groups.contains(session, filter)
-                                                    : world.subscriptions.contains(session, filter);
-    if (!is_active) world.sessions.add_suspended(session, filter, options, other.suspension()->since);
+    if (!is_subscribed(world, session, filter))
+      world.sessions.add_suspended(session, filter, options, other.suspension()->since);
   }
 }
 
 }  // namespace
 
+std::uint64_t IncomingSession::fingerprint() const {
+  if (session->id == 0 || session->connected_at == 0) return 0;
+  const std::size_t count = subscriptions.size() + (staged ? staged->placeholder->subscription_count() : 0);
+  return hash_mix(hash_mix(session->connection_id(), static_cast<std::uint64_t>(session->connected_at)),
+                  count);
+}
+
 void SessionMerger::merge(Session& session, IncomingSession& incoming, Now now) {
+  const Unwanted redundant = strip_redundant(session, incoming);
   strip_unwanted(session, incoming, now);
   strip_if_other_identity(session, incoming);
   merge_state(session, *incoming.session, now);
-  merge_messages(session, incoming, true, now);
+  merge_messages(session, incoming, redundant, true, now);
+}
+
+SessionMerger::Unwanted SessionMerger::strip_redundant(Session& session, IncomingSession& incoming) {
+  const auto has_ended = [&](const SavedSubscription& one) {
+    return !is_subscribed(world_, session, one.filter) && !session.is_suspended(one.filter);
+  };
+  const bool is_predecessor =
+      session.arrival && session.arrival->predecessors.contains(incoming.fingerprint());
+  const bool any_ended = is_predecessor && std::erase_if(incoming.subscriptions, has_ended) != 0;
+  if (any_ended) world_.log.mark(marks::unsubscribe_survives_merge);
+  return [this, any_ended, of_groups = waiting_group_messages(session)](Session& merged, Outgoing outgoing) {
+    if (outgoing.group) return of_groups.contains(received_id(outgoing));
+    return any_ended && merged.suspended_count() == 0 && !world_.dispatcher.reconsider(merged, outgoing);
+  };
 }
 
 SessionMerger::Unwanted SessionMerger::strip_unwanted(Session& session, IncomingSession& incoming, Now now) {
@@ -171,7 +207,8 @@ void SessionMerger::merge_state(Session& session, Session& other, Now now) {
   session.dropped_count += other.dropped_count;
 }
 
-void SessionMerger::merge_messages(Session& session, IncomingSession& incoming, bool complete, Now now) {
+void SessionMerger::merge_messages(Session& session, IncomingSession& incoming, const Unwanted& redundant,
+                                   bool complete, Now now) {
   Session& other = *incoming.session;
   Arrival& arrival = *session.arrival;
   arrival.offered.intersect(incoming.attributes.offered);
@@ -194,6 +231,7 @@ void SessionMerger::merge_messages(Session& session, IncomingSession& incoming, 
   if (!session.online && complete) drop_delivered_by_merged(session);
   SiblingCopies siblings;
   for (Outgoing& outgoing : waiting) {
+    if (redundant(session, outgoing)) continue;
     raise_qos_for_stream(session, outgoing);
     // A direct copy may be buffered, and then is not marked as seen yet.
     const bool is_new = arrival.received.insert_indirect(outgoing);
@@ -251,10 +289,11 @@ void SessionMerger::begin_paged_merge(Session& session, IncomingSession& incomin
   while (other.has_waiting()) backlogs_.stage(backlog, session.client_id, other.queue->pop());
   PagedMerge merging{backlog, session.serial, session.connected_at};
   if (session.arrival) merging.delivered_earlier = session.arrival->received.by_merged().ids;
+  merging.redundant = strip_redundant(session, incoming);
   merging.needless = strip_unwanted(session, incoming, now);
   merging.other_identity = strip_if_other_identity(session, incoming);
   merge_state(session, other, now);
-  merge_messages(session, incoming, false, now);
+  merge_messages(session, incoming, merging.redundant, false, now);
   if (session.queue) {
     session.queue->for_each([&](const Outgoing& queued) {
       if (session.arrival->received.delivered_by_merged(queued)) merging.suspects.push_back(queued);
@@ -289,6 +328,7 @@ bool SessionMerger::continue_merge(std::string_view client_id, Now now) {
 
 void SessionMerger::merge_paged_message(Session& session, PagedMerge& merging, Outgoing outgoing, Now now) {
   if (merging.needless && merging.needless(session, outgoing)) return;
+  if (merging.redundant(session, outgoing)) return;
   // Another user may have resumed the session since the merge began.
   const bool authorize = session.zone->reauthorize_sessions &&
                          (merging.other_identity || session.connected_at != merging.connected_at);

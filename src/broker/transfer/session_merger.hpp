@@ -27,6 +27,9 @@ struct IncomingSession {
   bool meets_forwarder = false;
   /// If set, `subscriptions` has only the shared ones.
   std::optional<SubscriptionStaging::Staged> staged{};
+
+  /// For Predecessors. It changes when a client connects, or when a merge or the API adds a subscription.
+  std::uint64_t fingerprint() const;
 };
 
 /// The local session keeps its subscriptions and gets the other's messages, except those that either has
@@ -55,6 +58,7 @@ class SessionMerger {
     std::uint64_t serial = 0;     ///< of the session here
     WallMillis connected_at = 0;  ///< of that session, at the start
     Unwanted needless{};
+    Unwanted redundant{};
     bool other_identity = false;
     /// By sessions of earlier merges. The other session's own ids include the messages of its queue.
     MessageIds delivered_earlier{};
@@ -68,11 +72,15 @@ class SessionMerger {
   /// If `incoming` is an unused replica of this very session, keeps only its messages that are still wanted
   /// and have not been delivered. Returns the test for the others.
   Unwanted strip_if_same_session(Session& session, IncomingSession& incoming);
+  /// If `incoming` is one of the session's Predecessors, removes the subscriptions that have ended since.
+  /// Returns the test for their messages, and for the messages of groups that `session` has too.
+  Unwanted strip_redundant(Session& session, IncomingSession& incoming);
   /// Removes from `incoming` what `session` may not inherit, if user, zone or mountpoint differ: true.
   bool strip_if_other_identity(Session& session, IncomingSession& incoming);
   void merge_state(Session& session, Session& other, Now now);
   /// `complete`: `incoming` has all its queued messages.
-  void merge_messages(Session& session, IncomingSession& incoming, bool complete, Now now);
+  void merge_messages(Session& session, IncomingSession& incoming, const Unwanted& redundant, bool complete,
+                      Now now);
   /// Since the session arrived here.
   void note_delivered(const Session& session, Delivered& delivered) const;
   /// Delivers a message of the other session's queue. `is_new`: according to the session's ReceivedMessages.

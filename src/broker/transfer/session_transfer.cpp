@@ -49,6 +49,8 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
   }
   // After a clean start, the previous session's forwarding entry may still be here.
   end_leaving(client_id);
+  // A placeholder of a request that brought no snapshot has only messages that this session has received.
+  expected_.end(client_id, {});
   std::string snapshot = snapshot_for_move(*session, departure, now);
   world_.journal.unpin(*session);
   Leaving leaving{world_.sessions.extract(*session), departure};
