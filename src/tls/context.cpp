@@ -60,6 +60,13 @@ void build_chain_once(SSL_CTX* context) {
   ERR_clear_error();
 }
 
+bool copy_key_and_chain(SSL_CTX* from, SSL_CTX* to) {
+  X509* leaf = SSL_CTX_get0_certificate(from);
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(from, &chain);
+  return leaf == nullptr || SSL_CTX_use_cert_and_key(to, leaf, SSL_CTX_get0_privatekey(from), chain, 1) == 1;
+}
+
 }  // namespace
 
 // ---------------------------------------------------------------- loading
@@ -91,15 +98,25 @@ std::vector<std::string> files_of(const Options& options) {
 }
 
 Result<Context::Loaded> Context::load(Options options, const std::shared_ptr<const TicketKeys>& ticket_keys) {
+  return create(std::move(options), ticket_keys, nullptr);
+}
+
+Result<Context::Loaded> Context::reload_trust(const std::shared_ptr<const TicketKeys>& ticket_keys) const {
+  return create(options_, ticket_keys, this);
+}
+
+Result<Context::Loaded> Context::create(Options options, const std::shared_ptr<const TicketKeys>& ticket_keys,
+                                        const Context* previous) {
   std::shared_ptr<Context> context(new Context(std::move(options)));
   Loaded result;
-  if (auto loaded = context->load_all(ticket_keys, result.warnings); !loaded)
+  if (auto loaded = context->load_all(ticket_keys, previous, result.warnings); !loaded)
     return tl::unexpected(loaded.error());
   result.context = std::move(context);
   return result;
 }
 
-Result<void> Context::load_all(const std::shared_ptr<const TicketKeys>& ticket_keys, Warnings& warnings) {
+Result<void> Context::load_all(const std::shared_ptr<const TicketKeys>& ticket_keys, const Context* previous,
+                               Warnings& warnings) {
   if (!options_.psk_file.empty()) {
     const PskKeys keys = options_.psk_keys_are_text ? PskKeys::text : PskKeys::hex;
     if (auto read = read_psk_file({setting("psk_file"), options_.psk_file}, keys, psk_); !read) return read;
@@ -113,12 +130,14 @@ Result<void> Context::load_all(const std::shared_ptr<const TicketKeys>& ticket_k
   if (!trust) return tl::unexpected(trust.error());
   add_expiry({setting("cacertfile"), options_.cacertfile}, trust->authorities, trust_expiries_);
   add_expiry({setting("crlfile"), options_.crlfile}, trust->revocations, trust_expiries_);
-  auto first = load_identity(options_.certificate, *trust, warnings);
+  auto first = load_identity(options_.certificate, *trust,
+                             previous != nullptr ? previous->main_.get() : nullptr, warnings);
   if (!first) return tl::unexpected(first.error());
   main_ = std::move(*first);
   for (const Certificate& certificate : options_.sni) {
     Warnings repeated;  // those about ciphers and versions have been said
-    auto other = load_identity(certificate, *trust, repeated);
+    const Identity* kept = previous != nullptr ? previous->others_.at(others_.size()).get() : nullptr;
+    auto other = load_identity(certificate, *trust, kept, repeated);
     if (!other) return tl::unexpected(other.error());
     others_.push_back(std::move(*other));
   }
@@ -221,6 +240,7 @@ Result<Context::Trust> Context::load_trust(Warnings& warnings) const {
 
 Result<std::unique_ptr<Context::Identity>> Context::load_identity(const Certificate& certificate,
                                                                   const Trust& trust,
+                                                                  const Identity* previous,
                                                                   Warnings& warnings) const {
   auto identity = std::make_unique<Identity>();
   const bool server = options_.role == Role::server;
@@ -247,11 +267,25 @@ Result<std::unique_ptr<Context::Identity>> Context::load_identity(const Certific
     SSL_CTX_set_alpn_select_cb(context, choose_protocol, const_cast<Context*>(this));
   }
   const bool may_lack = !options_.psk_file.empty() || options_.role == Role::client;
-  if (!certificate.certfile.empty() || !may_lack) {
+  if (previous != nullptr) {
+    if (!copy_certificate(*previous, *identity))
+      return tl::unexpected(setting_error(certificate.setting, take_openssl_error()));
+  } else if (!certificate.certfile.empty() || !may_lack) {
     if (auto used = use_certificate(*identity, certificate, warnings); !used)
       return tl::unexpected(used.error());
   }
+  if (!identity->ocsp.der.empty()) {
+    SSL_CTX_set_tlsext_status_cb(context, Context::staple);
+    SSL_CTX_set_tlsext_status_arg(context, identity.get());
+  }
   return identity;
+}
+
+bool Context::copy_certificate(const Identity& from, Identity& to) {
+  to.hosts = from.hosts;
+  to.ocsp = from.ocsp;
+  to.expiries = from.expiries;
+  return copy_key_and_chain(from.context.get(), to.context.get());
 }
 
 Result<void> Context::use_certificate(Identity& identity, const Certificate& certificate,
@@ -299,8 +333,6 @@ Result<void> Context::use_certificate(Identity& identity, const Certificate& cer
   auto staple = read_ocsp_staple({certificate.setting + ".ocspfile", certificate.ocspfile}, leaf, warnings);
   if (!staple) return tl::unexpected(staple.error());
   identity.ocsp = std::move(*staple);
-  SSL_CTX_set_tlsext_status_cb(context, Context::staple);
-  SSL_CTX_set_tlsext_status_arg(context, &identity);
   return {};
 }
 
@@ -401,12 +433,9 @@ bool Context::share_trust(SSL_CTX* other) const {
 
 bool Context::share_certificate(SSL_CTX* other) const {
   SSL_CTX* own = main_->context.get();
-  X509* leaf = SSL_CTX_get0_certificate(own);
-  if (leaf == nullptr) return true;
-  STACK_OF(X509)* chain = nullptr;
-  SSL_CTX_get0_chain_certs(own, &chain);
+  if (SSL_CTX_get0_certificate(own) == nullptr) return true;
   // Without a chain in the file, OpenSSL builds one from the trusted authorities.
-  return SSL_CTX_use_cert_and_key(other, leaf, SSL_CTX_get0_privatekey(own), chain, 1) == 1 &&
+  return copy_key_and_chain(own, other) &&
          SSL_CTX_set1_chain_cert_store(other, SSL_CTX_get_cert_store(own)) == 1;
 }
 

@@ -29,6 +29,8 @@ class Context {
   /// Loads the files. The error names the key and the file. Without `ticket_keys`, only this context accepts
   /// its session tickets.
   static Result<Loaded> load(Options options, const std::shared_ptr<const TicketKeys>& ticket_keys = nullptr);
+  /// Loads only the files that decide which clients are accepted. The result presents this one's certificates.
+  Result<Loaded> reload_trust(const std::shared_ptr<const TicketKeys>& ticket_keys) const;
 
   /// Creates the SSL of a new connection, which must not outlive this object. For a client, `host` is the
   /// name or address that the server's certificate must match.
@@ -64,12 +66,17 @@ class Context {
 
   explicit Context(Options options) : options_(std::move(options)) {}
 
-  Result<void> load_all(const std::shared_ptr<const TicketKeys>& ticket_keys, Warnings& warnings);
+  /// With `previous`, its certificates are kept instead of being read.
+  static Result<Loaded> create(Options options, const std::shared_ptr<const TicketKeys>& ticket_keys,
+                               const Context* previous);
+  Result<void> load_all(const std::shared_ptr<const TicketKeys>& ticket_keys, const Context* previous,
+                        Warnings& warnings);
   Result<void> share_tickets(const std::shared_ptr<const TicketKeys>& keys, const Trust& trust);
   Result<Trust> load_trust(Warnings& warnings) const;
   Result<std::unique_ptr<Identity>> load_identity(const Certificate& certificate, const Trust& trust,
-                                                  Warnings& warnings) const;
+                                                  const Identity* previous, Warnings& warnings) const;
   Result<void> use_certificate(Identity& identity, const Certificate& certificate, Warnings& warnings) const;
+  static bool copy_certificate(const Identity& from, Identity& to);
   Result<void> set_versions(SSL_CTX* context) const;
   Result<void> set_ciphers(SSL_CTX* context, Warnings& warnings) const;
   void set_trust(SSL_CTX* context, const Trust& trust) const;

@@ -43,13 +43,22 @@ std::vector<tls::Expiry> TlsListener::expiries() const {
 }
 
 Result<void> TlsListener::reload(Warnings& warnings) {
+  trust_is_stale_ = trust_is_stale_ || (context() && stamps_.changed());
   stamps_.take(tls::files_of(options_));
   auto loaded = tls::Context::load(options_, ticket_keys_);
+  if (!loaded && trust_is_stale_) {
+    if (auto partly = context()->reload_trust(ticket_keys_)) install(std::move(partly->context));
+  }
   if (!loaded) return tl::unexpected(loaded.error());
   for (std::string& warning : loaded->warnings) warnings.push_back(std::move(warning));
-  const std::lock_guard lock(mutex_);
-  context_ = std::move(loaded->context);
+  install(std::move(loaded->context));
   return {};
+}
+
+void TlsListener::install(std::shared_ptr<const tls::Context> loaded) {
+  trust_is_stale_ = false;
+  const std::lock_guard lock(mutex_);
+  context_ = std::move(loaded);
 }
 
 }  // namespace meshmq::net

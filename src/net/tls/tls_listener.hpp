@@ -24,7 +24,8 @@ class TicketKeys;
 namespace meshmq::net {
 
 /// Reads the files, creates a stage for each connection, and reloads on request. New connections use the new
-/// files; existing ones are unaffected. A failed reload changes nothing.
+/// files; existing ones are unaffected. A failed reload keeps the listener's own certificates, but still
+/// takes the CAs, CRLs and pre-shared keys if those are valid, so that it cannot hold up a revocation.
 /// Thread rule: stages from any thread; the rest has one owner (the control thread).
 class TlsListener : public std::enable_shared_from_this<TlsListener> {
  public:
@@ -50,6 +51,7 @@ class TlsListener : public std::enable_shared_from_this<TlsListener> {
 
  private:
   std::shared_ptr<const tls::Context> context() const;
+  void install(std::shared_ptr<const tls::Context> loaded);
 
   TlsListener(tls::Options options, std::shared_ptr<const tls::TicketKeys> ticket_keys)
       : options_(std::move(options)), ticket_keys_(std::move(ticket_keys)) {}
@@ -57,6 +59,7 @@ class TlsListener : public std::enable_shared_from_this<TlsListener> {
   const tls::Options options_;
   const std::shared_ptr<const tls::TicketKeys> ticket_keys_;
   tls::FileStamps stamps_;
+  bool trust_is_stale_ = false;  ///< the files have changed since `context_` was loaded
   mutable std::mutex mutex_;
   std::shared_ptr<const tls::Context> context_;  ///< guarded by mutex_
 };

@@ -222,16 +222,16 @@ Result<void> ProcessHost::restart_listener(std::string_view id) {
 
 // ---------------------------------------------------------------- certificates
 
-/// What fails leaves the certificates as they are.
 template <class Tls>
 Result<void> ProcessHost::reload(Tls& tls, const std::string& whose) {
   const Logger log(&log_);
   std::vector<std::string> warnings;
   auto reloaded = tls.reload(warnings);
   for (const std::string& warning : warnings) log.warning("{}", warning);
+  // Even a failed reload can have brought a new CRL.
+  on_certificates_reloaded();
   if (reloaded) {
     log.log(LogLevel::notice, "{}: certificates reloaded", whose);
-    on_certificates_reloaded();
     failed_reloads_.erase(whose);
   } else {
     failed_reloads_.insert(whose);
