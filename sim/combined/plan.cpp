@@ -127,6 +127,7 @@ constexpr Feature variations[] = {
     {"long_wait", 0, [](Plan& p, Random&) { p.config.replay_wait = std::chrono::seconds(30); }, nullptr},
     {"long_faults", 0, prolong_faults, nullptr},
     {"no_handover", 0, [](Plan& p, Random&) { p.config.handover_wait = Duration(0); }, nullptr},
+    {"restart_wait", 0, [](Plan& p, Random&) { p.config.restart_wait = std::chrono::minutes(1); }, nullptr},
     {"small_budget", 25, [](Plan& p, Random& r) { p.byte_budget = std::size_t{512} << r.below(5); }, nullptr},
 };
 

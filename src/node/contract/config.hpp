@@ -58,6 +58,7 @@ struct AccessSettings {
   std::size_t bulk_threshold = 500;             ///< auth.mnesia.bulk_threshold
   std::size_t acl_list_rules_max = 1000;        ///< acl_list_max_rules
   bool strict_acl_order = false;                ///< acl_order_strict
+  bool strict_patterns = false;                 ///< acl_strict_patterns
   bool check_superuser_will = true;             ///< acl_check_superuser_will
   bool dynsec = false;                          ///< auth.dynsec.enable
   std::uint32_t dynsec_hash_iterations = 1000;  ///< auth.dynsec.hash_iterations
@@ -116,6 +117,7 @@ struct Config {
   Duration redial_max = std::chrono::seconds(5);         ///< cluster.redial_max
   Duration join_wait = std::chrono::seconds(15);         ///< cluster.join_wait: for `cluster join`
   Duration start_wait = std::chrono::seconds(10);        ///< cluster.start_wait: delays clients at a start
+  Duration restart_wait{0};                              ///< cluster.restart_wait: see ReplicaSearch
   bool autoheal = true;                                  ///< cluster.autoheal
   Duration autoclean = std::chrono::minutes(5);          ///< cluster.autoclean; 0: never
   /// Fewer offline sessions than this stay where they were promoted. The simulator lowers it.

@@ -26,8 +26,9 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
     return promote_replica(primary, client_id);
   };
   sessions.is_being_promoted = [this](const std::string& client_id) {
-    return look_up(client_id) || awaits_primary(client_id);
+    return search_.is_in_promotion(client_id, now_) || search_.awaits_primary(client_id, now_);
   };
+  sessions.promotes_current = std::bind_front(&ReplicaSearch::promotes_current, &search_);
   sessions.is_waiting = [this](const std::string& node) {
     if (!replica_reports_.is_being_promoted(node) || !context_.cluster.running(node)) return false;
     const replica_wire::Report* report = replica_reports_.report_of(node);
@@ -46,10 +47,7 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
   };
   // While a current replica is being promoted, promote_replica() tells for each client whether it must wait.
   sessions.is_missing = [this](const std::string& node) {
-    return is_missing(node) && !replica_reports_.any_replica([&](const ReplicaInfo& replica) {
-      return replica.primary == node && replica.state >= ReplicaInfo::State::promoting && replica.exact &&
-             !replica_reports_.is_outdated(replica) && !context_.cluster.seen_by_others(node);
-    });
+    return is_missing(node) && (!search_.promotes_current(node) || context_.cluster.seen_by_others(node));
   };
   promotion_.on_duplicates = [this](const replica_wire::Duplicates& duplicates, Now now) {
     context_.broadcast(duplicates);
@@ -275,7 +273,7 @@ void SessionReplication::receive(const std::string&, const replica_wire::Promote
 void SessionReplication::receive(const std::string& node, const replica_wire::HeldBack& f, Now) {
   if (!held_back_.receive(node, f)) return;
   // A promotion of that replica must hear the questions again.
-  lookups_.clear();
+  search_.lookups().clear();
   review_due_ = true;
 }
 
@@ -318,7 +316,7 @@ void SessionReplication::peer(const PeerEvent& event, Now now) {
     doubt_.replica_node_lost(event.node, now);
   replica_reports_.peer_down(event.node);
   held_back_.receive(event.node, {});
-  lookups_.clear();
+  search_.lookups().clear();
   // The node with its replica may not have heard of its last term.
   if (context_.cluster.quorum().enabled()) context_.changed = true;
   streams_.peer_down(event.node, now);
@@ -350,48 +348,12 @@ void SessionReplication::handle(const PromotionWanted&, Now) {
   }
 }
 
-bool SessionReplication::look_up(const std::string& client_id) {
-  bool possible = false;
-  for (const auto& [node, report] : replica_reports_.reports()) {
-    for (const ReplicaInfo& replica : report.replicas) {
-      if (replica.state >= ReplicaInfo::State::promoting && may_have(node, replica, client_id))
-        possible = true;
-    }
-  }
-  return possible;
-}
-
-bool SessionReplication::awaits_primary(const std::string& client_id) {
-  // A node that is alone must serve, and without cluster.dead_node_wills the wait would not end. A sink
-  // continues with a new lane.
-  if (replica_reports_.reports().size() < 2 || context_.config.dead_node_wills == Duration(0) ||
-      broker::is_lane(client_id))
-    return false;
-  bool possible = false;
-  for (const auto& [node, positions] : held_back_.all()) {
-    for (const LogPosition& position : positions)
-      possible = may_have(node, {.position = position}, client_id) || possible;
-  }
-  return possible;
-}
-
-bool SessionReplication::may_have(const std::string& node, const ReplicaInfo& replica,
-                                  const std::string& client_id) {
-  const bool is_new = lookups_.begin(client_id, replica, now_);
-  if (is_new && node == context_.config.name) {
-    receive(node, replica_wire::SessionWanted{client_id}, now_);
-  } else if (is_new && context_.cluster.has_feature(node, cluster::wire::feature_resume)) {
-    context_.send(node, replica_wire::SessionWanted{client_id});
-  }
-  return !lookups_.is_absent(client_id, replica);
-}
-
 bool SessionReplication::promote_replica(const std::string& primary, const std::string& client_id) {
   if (!replica_reports_.any_durable() || !told_ || (primary.empty() && told_->complete)) return false;
   const cluster::Cluster& cluster = context_.cluster;
-  if (!client_id.empty()) look_up(client_id);
+  if (!client_id.empty()) search_.is_in_promotion(client_id, now_);
   const bool follows = replica_reports_.any_replica([&](const ReplicaInfo& replica) {
-    if (lookups_.is_absent(client_id, replica)) return false;
+    if (search_.lookups().is_absent(client_id, replica)) return false;
     // The primary may have got sessions before this node started, or while it was paused.
     const bool rows_unknown = failover_.incarnation_of(replica.primary) == 0 ||
                               (cluster.quorum().pauses() != 0 && !replica_reports_.is_outdated(replica));
@@ -413,7 +375,7 @@ bool SessionReplication::promote_replica(const std::string& primary, const std::
     }
     return true;
   });
-  return follows || (primary.empty() && awaits_primary(client_id));
+  return follows || (primary.empty() && search_.awaits_primary(client_id, now_));
 }
 
 bool SessionReplication::rows_are_missing() {
@@ -474,6 +436,7 @@ void SessionReplication::review(Now now) {
     tell_workers(context_.ports, context_.config.workers,
                  PlacementChanged{std::make_shared<const SessionPlacement>(*told_)});
   }
+  search_.review(*told_);
   moves_.replicas_changed(now);
 }
 
@@ -536,7 +499,7 @@ void SessionReplication::report() {
   report.statuses = replica_reports_.statuses();
   held_back_.announce();
   context_.broadcast(report);
-  if (held_back_.withdraw()) lookups_.clear();
+  if (held_back_.withdraw()) search_.lookups().clear();
 }
 
 void SessionReplication::tick(Now now) {
@@ -557,7 +520,7 @@ void SessionReplication::tick(Now now) {
     receive({}, replica_wire::Duplicates{}, now);
   doubt_.tick(streams_.replica_nodes(), streams_.lag(), now);
   watch_replicas(now);
-  lookups_.tick(now);
+  search_.lookups().tick(now);
 }
 
 void SessionReplication::watch_replicas(Now now) {

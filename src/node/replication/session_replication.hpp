@@ -13,8 +13,8 @@
 #include "node/replication/promotion.hpp"
 #include "node/replication/replica_comparisons.hpp"
 #include "node/replication/replica_doubt.hpp"
-#include "node/replication/replica_lookups.hpp"
 #include "node/replication/replica_reports.hpp"
+#include "node/replication/replica_search.hpp"
 #include "node/replication/replica_store.hpp"
 #include "node/replication/replica_verification.hpp"
 #include "node/replication/replication_streams.hpp"
@@ -42,7 +42,10 @@ class SessionReplication final : public ControlPart {
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
   void loaded(bool damaged, Now now);
   /// Starts the time-out for the peers' reports.
-  void restored(Now now) { asking_since_ = now.mono; }
+  void restored(Now now) {
+    asking_since_ = now.mono;
+    search_.begin_restart_wait(now);
+  }
   /// The node knows which sessions are its own.
   bool ready() const { return stage_ == Stage::off || stage_ == Stage::serving; }
   /// The sessions from the disk may be failing over. Their routes must stay even if they expire here.
@@ -112,14 +115,13 @@ class SessionReplication final : public ControlPart {
   }
   void receive(const std::string& node, const replica_wire::Promote& f, Now now);
   void receive(const std::string& node, const replica_wire::SessionWanted& f, Now) {
-    promotion_.want(node, f.client_id);
-    held_back_.want(node, f.client_id);
+    search_.want(node, f.client_id);
   }
   void receive(const std::string& node, const replica_wire::HeldBack& f, Now);
   void receive(const std::string& node, const replica_wire::PageOffer& f, Now) { held_.handle(node, f); }
   void receive(const std::string& node, const replica_wire::PageReused& f, Now) { streams_.handle(node, f); }
   void receive(const std::string&, const replica_wire::SessionAbsent& f, Now) {
-    lookups_.handle(f);
+    search_.lookups().handle(f);
     review_due_ = true;
   }
   void receive(const std::string& node, const replica_wire::Duplicates& f, Now now);
@@ -145,11 +147,6 @@ class SessionReplication final : public ControlPart {
   void give_up_lanes();
   void report();
   bool promote_replica(const std::string& primary, const std::string& client_id = {});
-  /// Asks the nodes that promote replicas. True: one of those may have the session.
-  bool look_up(const std::string& client_id);
-  /// The same for replicas that are held back.
-  bool awaits_primary(const std::string& client_id);
-  bool may_have(const std::string& node, const ReplicaInfo& replica, const std::string& client_id);
   bool rows_are_missing();
   void erase_replicas_of(const std::string& primary);
   std::vector<std::uint64_t> duplicate_ids() const;
@@ -175,7 +172,7 @@ class SessionReplication final : public ControlPart {
   ReplicaDoubt doubt_{context_, failover_};
   PartialPartitions partitions_{context_, replica_reports_, failover_};
   Promotion promotion_;
-  ReplicaLookups lookups_;
+  ReplicaSearch search_{context_, replica_reports_, promotion_, held_back_};
   FlushWait peers_buffers_;
   ReplicaVerification verification_{context_, replica_reports_};
   ReplicaComparisons comparisons_{context_, streams_};

@@ -39,6 +39,8 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   std::function<bool(const std::string& client_id)> is_being_promoted;
   /// See SessionMovesPorts::awaits_own_failover().
   std::function<bool(const std::string& node)> is_waiting;
+  /// See SessionMovesPorts::fails_over_completely().
+  std::function<bool(const std::string& node)> promotes_current;
   /// See SessionMovesPorts::rows_are_missing().
   std::function<bool()> lacks_rows;
   /// See SessionReplication::is_missing().
@@ -119,6 +121,9 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
     return is_being_promoted && is_being_promoted(client_id);
   }
   bool awaits_own_failover(const std::string& node) const override { return is_waiting && is_waiting(node); }
+  bool fails_over_completely(const std::string& node) const override {
+    return promotes_current && promotes_current(node);
+  }
   bool clients_await_replay() const override { return config_.clients_await_replay(); }
   bool responds(const std::string& node) const override { return ports_.workers_respond(node); }
   bool rows_are_missing() override { return lacks_rows && lacks_rows(); }

@@ -61,7 +61,10 @@ retainer.max_retained_messages = 1000000
 {recommended})";
 
 std::string partition_settings(std::size_t nodes) {
-  if (nodes < 3) return {};
+  if (nodes < 2) return {};
+  if (nodes == 2)
+    return "# After both nodes have stopped, clients wait for the node that has their sessions.\n"
+           "cluster.restart_wait = 1m\n";
   std::string text =
       "# During a network partition, only the majority serves clients.\n"
       "cluster.partition_handling = pause_minority\n";

@@ -75,6 +75,14 @@ class LongFailover(SceneTest):
         self.end_failover(owner, replica)
         self.assertFalse(third.client("kicked", clean=False).session_present)
 
+    def test_a_waiting_node_does_not_block_a_client_whose_promoted_session_has_ended(self):
+        owner, replica, third = self.begin_failover("pause_minority", "on")
+        self.bring_back(owner)
+        third.ctl("clients", "kick", "kicked")
+        self.assertFalse(third.client("kicked", clean=False).session_present)
+        self.assertEqual(attempt(third, "other", client_id="sleeper"), DENIED)
+        self.end_failover(owner, replica)
+
     def test_a_node_keeps_waiting_while_the_promoting_node_stops(self):
         owner, replica, third = self.begin_failover("keep_serving")
         self.bring_back(owner)

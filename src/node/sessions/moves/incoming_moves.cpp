@@ -124,17 +124,39 @@ void IncomingMoves::ask_holders(const std::string& client_id, Claim& claim) {
   // The session may be with its new owner, and a newer one elsewhere.
   if (context_.outgoing.has_left(client_id) && claim.without.empty())
     ask(client_id, claim, context_.outgoing.new_owner(client_id), claim.clean_start);
+  const std::uint64_t oldest = claim.clean_start ? 0 : oldest_usable(client_id);
   for (const ClientTable::Holder& holder : context_.directory.holders(client_id)) {
+    if (holder.row.stamp.time < oldest) break;
     const std::string node(context_.ports.node_of(holder.slot));
     // Sessions older than ours are merged later; the client need not wait for them.
     if (own && !own->over && holder.row.stamp < own->stamp) break;
     if (node.empty() || claim.without.contains({node, holder.row.stamp})) continue;
-    if (context_.ports.running(node) && !context_.directory.has_failed_over(client_id, holder)) {
+    if (context_.ports.running(node) && !is_obsolete(client_id, claim, holder)) {
       ask_for_row(client_id, claim, node, holder.row);
     } else {
       claim.left_behind = true;
     }
   }
+}
+
+/// Under pause_minority, a former owner's state must not stand in for a session whose node is missing.
+std::uint64_t IncomingMoves::oldest_usable(const std::string& client_id) const {
+  const SessionMovesPorts& ports = context_.ports;
+  if (!ports.refuses_second_session()) return 0;
+  const auto holders = context_.directory.holders(client_id);
+  if (holders.size() < 2 || !ports.sessions_are_missing(std::string(ports.node_of(holders.front().slot))))
+    return 0;
+  return holders.front().row.stamp.time;
+}
+
+/// A promoted session that has ended since leaves no row, so the promoting node is asked about it.
+bool IncomingMoves::is_obsolete(const std::string& client_id, const Claim& claim,
+                                const ClientTable::Holder& holder) {
+  SessionMovesPorts& ports = context_.ports;
+  const std::string node(ports.node_of(holder.slot));
+  if (!ports.awaits_own_failover(node)) return false;
+  return context_.directory.has_failed_over(client_id, holder) ||
+         (ports.fails_over_completely(node) && (claim.clean_start || !ports.is_in_promotion(client_id)));
 }
 
 void IncomingMoves::ask(const std::string& client_id, Claim& claim, const std::string& node,
@@ -465,7 +487,7 @@ bool IncomingMoves::needs_replica(const std::string& client_id, const Claim& cla
     const std::string node(ports.node_of(holder.slot));
     if (node.empty() || claim.without.contains({node, holder.row.stamp})) continue;
     if (ports.awaits_own_failover(node) && ports.is_in_promotion(client_id)) return true;
-    if (directory.has_failed_over(client_id, holder)) continue;
+    if (is_obsolete(client_id, claim, holder)) continue;
     if (ports.running(node)) return false;
     if (ports.promote_replica(node, client_id)) return true;
   }

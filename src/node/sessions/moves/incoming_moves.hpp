@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/sessions/directory/client_table.hpp"
 #include "node/sessions/moves/move_context.hpp"
 
 namespace meshmq::node {
@@ -122,6 +123,10 @@ class IncomingMoves {
 
   void locate(const std::string& client_id, Claim& claim);
   void ask_holders(const std::string& client_id, Claim& claim);
+  /// The time of the oldest row whose session the client may resume.
+  std::uint64_t oldest_usable(const std::string& client_id) const;
+  /// The holder waits for its failover, and will then discard this session.
+  bool is_obsolete(const std::string& client_id, const Claim& claim, const ClientTable::Holder& holder);
   void ask(const std::string& client_id, Claim& claim, const std::string& node, bool clean_start);
   /// Asks with clean start if `row`, which that node has, is void.
   void ask_for_row(const std::string& client_id, Claim& claim, const std::string& node, const ClientRow& row);

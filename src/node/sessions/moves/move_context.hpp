@@ -54,6 +54,8 @@ class SessionMovesPorts {
   virtual bool is_in_promotion(const std::string& /*client_id*/) { return false; }
   /// The node has returned during the failover of its sessions, and hands none over until that ends.
   virtual bool awaits_own_failover(const std::string&) const { return false; }
+  /// A replica with all durable sessions of that node is being promoted.
+  virtual bool fails_over_completely(const std::string&) const { return false; }
   /// See Config::clients_await_replay().
   virtual bool clients_await_replay() const { return false; }
   /// The node has been heard just now.
