@@ -134,6 +134,8 @@ export const zhSettings: Record<string, string> = {
   "Timeout of `meshmq_ctl cluster join`": "`cluster join` 尝试加入的最长时间",
   "Maximum time that a starting node waits for the routes of the reachable members before it accepts clients":
     "节点启动后，先与可达的成员会合并取得它们的路由，再接受客户端；最多等待此时间",
+  "After a restart of all nodes, how long clients whose session cannot be found are refused while a member that may have it is missing; 0: they get a new session":
+    "所有节点重启后，若可能持有会话的成员尚未返回，在此时间内拒绝找不到会话的客户端；0：为它们新建会话",
   "Heal a network partition automatically when connectivity returns; off: run `meshmq_ctl cluster heal`":
     "集群分裂后的各部分重新相遇时自动合并；off：需执行 `cluster heal`",
   "Remove a member that has been unreachable for this long; it rejoins when it returns; 0: never":
@@ -622,8 +624,8 @@ export const zhSettings: Record<string, string> = {
   "Refuse the password of a client ID if the username is the name of another built-in account":
     "如果用户名是另一个内置账户的名称，则拒绝客户端 ID 的密码",
   "Refuse an acl_file that contains no rules": "拒绝不含任何规则的 acl_file",
-  "In a mosquitto acl_file, %u and %c allow only one whole topic level, as in mosquitto 2.1":
-    "在 mosquitto 格式的 acl_file 中，%u 和 %c 只允许一个完整的主题层级，与 mosquitto 2.1 一致",
+  "In mosquitto and go-auth ACLs, %u and %c allow only one whole topic level, as in mosquitto 2.1":
+    "在 mosquitto 和 go-auth 的 ACL 中，%u 和 %c 只允许一个完整的主题层级，与 mosquitto 2.1 一致",
   "Evaluate the rules of acl_file": "应用 acl_file 中的规则",
   "Copy of the cluster-wide acl_file for nodes that lack the file; the nodes maintain it":
     "集群级 acl_file 的副本，供缺少该文件的节点使用；由节点自动维护",

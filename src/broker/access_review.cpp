@@ -173,7 +173,7 @@ std::string_view AccessReview::login_denial(const Channel& channel) const {
       return "the backend that accepted it is no longer used";
   } else if (session.anonymous) {
     if (!zone.allow_anonymous) return "it is anonymous, and allow_anonymous is false";
-    if (zone.strict_anonymous && !session.username.view().empty())
+    if (zone.refuses_unknown_usernames() && !session.username.view().empty())
       return "its user is unknown, and strict_anonymous is on";
   } else if (std::ranges::count(zone.auth_order, "-mnesia") >
              std::ranges::count(channel.zone->auth_order, "-mnesia")) {

@@ -124,6 +124,8 @@ struct Config {
   bool keeps_surplus() const {
     return !queue_messages_max_set && queue_messages_max == queue_messages_default;
   }
+  /// A username from a certificate is proven, even if no backend knows it.
+  bool refuses_unknown_usernames() const { return strict_anonymous && !require_cert_auth; }
   /// Zone 0 if there is no such zone.
   const Config& zone(std::size_t index) const {
     return index == 0 || index > more_zones.size() ? *this : more_zones[index - 1];

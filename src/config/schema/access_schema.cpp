@@ -53,6 +53,10 @@ void built_in(Target& t, const Value& v) {
   assign(t.config.node.access.*Field, v);
 }
 
+void strict_patterns(Target& t, const Value& v) {
+  assign(t.config.access.acl_strict_patterns, v);
+  assign(t.config.node.access.strict_patterns, v);
+}
 void user_lookup(Target& t, const Value& v) {
   using enum node::AccessSettings::Lookup;
   t.config.node.access.lookup = v.text == "username" ? username : v.text == "clientid" ? client_id : both;
@@ -195,8 +199,8 @@ constexpr Key access_table[] = {
     {"acl_require_rules", Type::flag, at_once, "off", "Refuse an acl_file that contains no rules",
      access<&Access::acl_requires_rules>},
     {"acl_strict_patterns", Type::flag, at_once, "off",
-     "In a mosquitto acl_file, %u and %c allow only one whole topic level, as in mosquitto 2.1",
-     access<&Access::acl_strict_patterns>},
+     "In mosquitto and go-auth ACLs, %u and %c allow only one whole topic level, as in mosquitto 2.1",
+     strict_patterns},
     {"cluster.acl_copy", Type::text, at_once, "",
      "Copy of the cluster-wide acl_file for nodes that lack the file; the nodes maintain it",
      access<&Access::acl_copy>},

@@ -24,6 +24,8 @@ namespace meshmq::config {
 
 namespace {
 
+constexpr const char* strict_patterns_note = "if it is from mosquitto 2.1, set acl_strict_patterns = on";
+
 /// mosquitto's default limit: the largest packet that MQTT allows.
 constexpr std::uint64_t packet_bytes_max = 268435455;
 /// Allowance for the topic and properties when only the payload is limited.
@@ -120,10 +122,10 @@ class MosquittoTranslator {
     // In mosquitto, an empty ACL file denies everything.
     if (!rules_.empty()) {
       set("acl_nomatch", "deny");
-      if (conf_.needs_2_1) set("acl_strict_patterns", "on");
       set("acl_filter_delivery", "on");
       set("acl_deny_will_action", "ignore");
     }
+    if (conf_.needs_2_1 && (!rules_.empty() || plugin_.is_go_auth)) set("acl_strict_patterns", "on");
     write_zones();
     write_broker();
     write_log();
@@ -320,6 +322,7 @@ class MosquittoTranslator {
         plugin_ = std::move(found);
         for (const auto& [key, value] : plugin_.settings) result_.text += format_line(key, value);
         for (const std::string& text : plugin_.notes) note(line, text);
+        if (plugin_.is_go_auth && !conf_.needs_2_1) note(line, strict_patterns_note);
         if (rules_.empty()) set("acl_deny_will_action", "ignore");
         if (!plugin_.is_go_auth && access_of(listener).find("acl_file") != nullptr)
           note(line, "acl_file applies only to user names that dynamic security does not have");
@@ -452,7 +455,7 @@ class MosquittoTranslator {
         note(*line, fmt::format("run `meshmq_ctl data import {}` on the running node to import its users",
                                 line->value));
       if (const auto* line = options->find("acl_file"); line != nullptr && !conf_.needs_2_1)
-        note(*line, "if it is from mosquitto 2.1, set acl_strict_patterns = on");
+        note(*line, strict_patterns_note);
       if (const auto* line = options->find("acl_file"))
         note(
             *line,

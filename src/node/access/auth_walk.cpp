@@ -89,7 +89,7 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
   } else if (context.suspension != nullptr) {
     steps_.push_back({About::rules, &all.front(), context.suspension});
   } else if (purpose == AdmissionPurpose::topics) {
-    plan_topics(members(zone().acl_order));
+    plan_topics(acl_members());
   } else if (plan_.proven || purpose == AdmissionPurpose::rules) {
     outcome_.admission = plan_.proven.value_or(broker::Admission());
     plan_acl();
@@ -125,6 +125,16 @@ std::vector<AuthMember*> AuthWalk::members(const std::vector<std::string>& order
   std::vector<AuthMember*> chosen = in_order(members_, order);
   std::erase_if(chosen,
                 [&](const AuthMember* one) { return !plan_.only.empty() && one->name != plan_.only; });
+  return chosen;
+}
+
+/// mosquitto 2.1 asks no plugin about a client whose names would add levels to a pattern. The backends of
+/// go-auth can only add rights, so leaving them out denies.
+std::vector<AuthMember*> AuthWalk::acl_members() const {
+  std::vector<AuthMember*> chosen = members(zone().acl_order);
+  if (context_.config.access.strict_patterns &&
+      (question_.username + question_.client_id).find('/') != std::string::npos)
+    std::erase_if(chosen, [](const AuthMember* one) { return one->cannot_veto(); });
   return chosen;
 }
 
@@ -232,7 +242,7 @@ void AuthWalk::accept(AuthMember& member) {
 
 void AuthWalk::decide_unknown() {
   const bool may_be_anonymous =
-      zone().allow_anonymous && (!zone().strict_anonymous || question_.username.empty());
+      zone().allow_anonymous && (!zone().refuses_unknown_usernames() || question_.username.empty());
   // The backend that has failed may be the one that knows the connected client.
   if (ignored_ != nullptr && plan_.request.purpose == AdmissionPurpose::review &&
       (objection_ || forbids_anonymous_ != nullptr || !may_be_anonymous))
@@ -282,7 +292,7 @@ void AuthWalk::plan_acl() {
   rights_.unchecked_will = rights_.superuser && !settings.check_superuser_will;
   const bool checks_topics = !rights_.unchecked_will && !plan_.request.topics.empty();
   if (!zone().enable_acl || (rights_.superuser && !checks_topics)) return rights_.layers.push_back({});
-  const std::vector<AuthMember*> order = members(zone().acl_order);
+  const std::vector<AuthMember*> order = acl_members();
   const auto add_given = [&](const AuthMember& member) {
     if (member.name == outcome_.member && outcome_.answer.rules)
       rights_.layers.push_back(

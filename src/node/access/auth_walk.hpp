@@ -53,6 +53,7 @@ class AuthWalk {
 
   const broker::Config& zone() const { return context_.config.broker.zone(plan_.request.zone); }
   std::vector<AuthMember*> members(const std::vector<std::string>& order) const;
+  std::vector<AuthMember*> acl_members() const;
   void plan_login();
   void take_row(const Step& step, AuthAnswer row);
   void take_comparison(const Step& step, bool fits);

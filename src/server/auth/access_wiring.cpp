@@ -68,7 +68,8 @@ void AccessWiring::reconfigure(const RuntimeConfig::Applied& applied) {
   for (const std::string& key : applied.keys) {
     // Preconditions know the listeners.
     if (is_access_key(key) || key.starts_with("listener.")) changed_.insert(key);
-    if (key.find("acl_order") != std::string::npos) gate_.acl_sources_changed();
+    if (key.find("acl_order") != std::string::npos || key == "acl_strict_patterns")
+      gate_.acl_sources_changed();
   }
   parts_.shell.event([&](node::Control& control) {
     if (!changed_.empty()) gate_.begin_change(net::read_clock());

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "config/anonymous.hpp"
+#include "config/schema/schema.hpp"
 #include "server/settings/acl_source.hpp"
 
 namespace meshmq::server {
@@ -41,6 +42,14 @@ void add_zone_overrides(const config::Loaded& loaded, const std::string& key, co
   }
 }
 
+/// An unset shell variable gives an empty value, which can bring back a password that was replaced.
+void add_restored_secret(const config::Merged& merged, const std::string& key,
+                         std::vector<std::string>& warnings) {
+  const auto restored = merged.settings.find(key);
+  if (restored == merged.settings.end() || restored->second.value.empty() || !config::is_secret(key)) return;
+  warnings.push_back(fmt::format("{} was unset, so its value from {} applies", key, restored->second.origin));
+}
+
 }  // namespace
 
 std::string ineffective_rules(const broker::AclRules& rules) {
@@ -63,7 +72,10 @@ std::vector<std::string> setting_warnings(const config::Config& before, const co
   if (!after.errors.empty()) return warnings;
   if (std::ranges::count(values, "acl_file", &admin::ConfigValues::value_type::first) > 0)
     warnings = acl_file_warnings(after.config);
-  for (const auto& [key, value] : values) add_zone_overrides(after, key, value, warnings);
+  for (const auto& [key, value] : values) {
+    add_zone_overrides(after, key, value, warnings);
+    if (value.empty()) add_restored_secret(after.merged, key, warnings);
+  }
   if (const auto open = config::anonymous_access(after.config);
       open && open != config::anonymous_access(before))
     warnings.push_back("with allow_anonymous = true, " + open->message);

@@ -25,7 +25,7 @@ const Admission no_cert_username{.reason = ReasonCode::not_authorized,
 /// The result when there are no users and no backends.
 const Admission& admission_of_unknown(const Config& zone, std::string_view username) {
   if (!zone.allow_anonymous) return unknown_peer;
-  return zone.strict_anonymous && !username.empty() ? unknown_username : anonymous;
+  return zone.refuses_unknown_usernames() && !username.empty() ? unknown_username : anonymous;
 }
 
 /// A connection has only one exchange at a time.
