@@ -32,7 +32,6 @@ std::vector<SessionOffers::Offer> SessionOffers::collect(Now now) {
 }
 
 void SessionOffers::earn_credit(Now now) {
-  if (credited_at_ && now.mono < *credited_at_ + batch_interval) return;
   using Seconds = std::chrono::duration<double>;
   const auto rate = static_cast<double>(config_.handover_rate);
   const Seconds elapsed = now.mono - std::exchange(credited_at_, now.mono).value_or(now.mono);

@@ -21,8 +21,6 @@ class SessionOffers {
  public:
   static constexpr Duration answer_wait = std::chrono::seconds(5);
   static constexpr std::size_t open_max = 1000;
-  /// Sessions that are offered together share their commits, route updates and flush barriers.
-  static constexpr Duration batch_interval{80};
 
   struct Offer {
     std::string client_id;
