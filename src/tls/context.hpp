@@ -29,7 +29,7 @@ class Context {
   /// Loads the files. The error names the key and the file. Without `ticket_keys`, only this context accepts
   /// its session tickets.
   static Result<Loaded> load(Options options, const std::shared_ptr<const TicketKeys>& ticket_keys = nullptr);
-  /// Loads only the files that decide which clients are accepted. The result presents this one's certificates.
+  /// Loads only the files that decide which clients are accepted. The result keeps this one's certificates.
   Result<Loaded> reload_trust(const std::shared_ptr<const TicketKeys>& ticket_keys) const;
 
   /// Creates the SSL of a new connection, which must not outlive this object. For a client, `host` is the

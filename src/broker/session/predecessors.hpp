@@ -9,9 +9,9 @@
 
 namespace meshmq::broker {
 
-/// A former owner keeps a session until the move is confirmed, so a failure can bring that state back. A merge
-/// recognizes it by its fingerprint, and takes no subscriptions from it. A state that is not recognized is
-/// merged like any other session, so forgetting one never loses a message.
+/// A former owner keeps a session until the move is confirmed, so a failure can bring that state back. A
+/// merge recognizes it by its fingerprint, and takes no subscriptions from it. A state that is not recognized
+/// is merged like any other session, so forgetting one never loses a message.
 class Predecessors {
  public:
   bool empty() const { return fingerprints_.front() == 0; }

@@ -59,9 +59,9 @@ void ArrivalBuffer::forget_old_ids(Session& session, Now now) const {
   if (session.moving != Moving::settled || !world_.journal.dedup_ids_expire()) return;
   MessageIds& ids = session.arrival->received.ids();
   const TimePoint settled_at = session.arrival->due - world_.config.message_lateness_max;
-  if (settled_at + SessionJournal::dedup_retention <= now.mono ||
-      !has_room_for_id(session, world_.config.dedup.arrival_ids))
-    ids = MessageIds();
+  const bool is_old = settled_at + SessionJournal::dedup_retention <= now.mono;
+  if (is_old || !has_room_for_id(session, world_.config.dedup.arrival_ids)) ids = MessageIds();
+  if (is_old) session.arrival->predecessors = {};
 }
 
 bool ArrivalBuffer::has_room_for_id(Session& session, std::size_t limit) const {
