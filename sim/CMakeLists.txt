@@ -57,6 +57,7 @@ meshmq_sim_test(combined FIXED 19609 OPTIONS --combined --without few_ids,small_
 meshmq_sim_test(small_links FIXED 934 OPTIONS --combined --with small_links)
 meshmq_sim_test(late_import FIXED 1081 OPTIONS --combined)
 meshmq_sim_test(rare_failures FIXED 2837 4516 7147 8774 9314 11156 12280 13900 15208 15575 16207 19256 OPTIONS --combined)
+meshmq_sim_test(unconfirmed_moves FIXED 5880 7905 11289 14648 16847 17997 OPTIONS --combined)
 meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish,qos2,wills)
 meshmq_sim_test(long_wait SEEDS 200 OPTIONS --combined --with long_wait)
 meshmq_sim_test(long_faults SEEDS 12 OPTIONS --combined --with long_faults)
@@ -103,32 +104,27 @@ meshmq_sim_test(rights SEEDS 100 OPTIONS --rights)
 # when the subscriber's node crashes, although the nodes have not met since.
 meshmq_sim_failure(known_combined_688 ": 8 violations.* d8 .second filter. never receives 173 " --combined --seed 688)
 # After a stop of all nodes, one serves alone and gives a client a second session. The merge repeats a message whose
-# PUBREC the first session has missed, and graceful stops excuse no duplicate.
+# PUBREC the first session has missed, and graceful stops excuse no duplicate. cluster.restart_wait prevents it.
 meshmq_sim_failure(known_combined_3697 ": 1 violations.* d3 receives 39 twice " --combined --seed 3697)
 meshmq_sim_failure(known_combined_16848 ": 2 violations.* d0 receives 358 twice " --combined --seed 16848)
-# The same for a publisher, whose second session takes its retransmission for a new message.
-meshmq_sim_failure(known_maintenance_1140 ": 3 violations.* d1 receives 182 twice "
-                   --combined --faults maintenance --with qos2,shared,delayed --seed 1140)
-# A new owner fails before it has confirmed a move. The former owner takes the session back, and its merge with the
-# promoted replica undoes an UNSUBSCRIBE.
-meshmq_sim_failure(known_combined_5880 ": 15 violations.* d2 receives 128 after its UNSUBACK" --combined --seed 5880)
-# Such a merge can also repeat the queued messages.
-meshmq_sim_failure(known_combined_7905 ": 1 violations.* d1 receives 93 twice " --combined --seed 7905)
-meshmq_sim_failure(known_combined_11289 ": 1 violations.* d0 receives 185 twice " --combined --seed 11289)
+meshmq_sim_test(restart_wait OPTIONS --combined --with restart_wait FIXED 3697 16848)
+# A node stops while the rule of a delayed message has waited more than a second for a failed hook server.
+meshmq_sim_failure(known_combined_15262 ": 1 violations.* d5 receives 333 twice " --combined --seed 15262)
+# A session moves three times over congested links during a stop. The seed passes without its lowered limits of IDs.
+meshmq_sim_failure(known_combined_1651 ": 16 violations.* d11 receives 151 twice " --combined --seed 1651)
 # The check expects a fence 45 s after a disk begins to hang, but the node counts from its first unfinished write.
 meshmq_sim_failure(known_combined_5931 ": 1 violations.* n1@sim keeps its sessions" --combined --seed 5931)
 meshmq_sim_failure(known_combined_16291 ": 1 violations.* n4@sim keeps its sessions" --combined --seed 16291)
 # A QoS 1 message that its publisher has resent arrives early, as documented, but no excuse covers this case.
-meshmq_sim_failure(known_combined_2404 ": 1 violations.* d2 receives 203 after 209" --combined --seed 2404)
+meshmq_sim_failure(known_combined_7103 ": 1 violations.* d1 receives 153 after 155" --combined --seed 7103)
+meshmq_sim_failure(known_combined_14429 ": 1 violations.* d2 receives 121 after 124" --combined --seed 14429)
 # A node stops on a full disk, and a shared subscription then gets a message again.
 meshmq_sim_failure(known_combined_13790 ": 2 violations.* d1 receives 231 twice " --combined --seed 13790)
 # A client gets a second session while the failover of its first one is late.
 meshmq_sim_failure(known_combined_17238 ": 1 violations.* d2 lost its session" --combined --seed 17238)
-# The causes of these duplicates and reorderings are not known.
-meshmq_sim_failure(known_combined_7103 ": 1 violations.* d1 receives 153 after 155" --combined --seed 7103)
+# A session moves during a partition. At the heal, a direct message overtakes the buffer for its former node.
 meshmq_sim_failure(known_combined_11880 ": 2 violations.* d4 receives 370 after 380" --combined --seed 11880)
-meshmq_sim_failure(known_combined_14429 ": 1 violations.* d2 receives 121 after 124" --combined --seed 14429)
-meshmq_sim_failure(known_combined_14648 ": 1 violations.* d0 receives 145 twice " --combined --seed 14648)
-meshmq_sim_failure(known_combined_16847 ": 6 violations.* d5 receives 28 twice " --combined --seed 16847)
-meshmq_sim_failure(known_combined_17997 ": 2 violations.* d5 receives 40 twice " --combined --seed 17997)
+# A publisher switches nodes while a congested link, and not a failure, keeps its earlier message buffered.
+meshmq_sim_failure(known_combined_3373 ": 2 violations.* d2 receives 190 after 217" --combined --seed 3373)
+# After a partition of more than five minutes, an unused promoted session is merged as a second one.
 meshmq_sim_failure(known_combined_18787 ": 6 violations.* d3 receives 162 after its UNSUBACK" --combined --seed 18787)

@@ -68,6 +68,14 @@ void Maintenance::stop_cluster() {
   run_.wait(3_s);
 }
 
+void Maintenance::restart_last_node_late() {
+  stop_in_turn();
+  for (const std::string& node : nodes_) {
+    run_.start(node);
+    run_.wait(2_s + run_.up_to(15_s));
+  }
+}
+
 /// What the last node accepts alone has no replica, so the clients are offline by then.
 void Maintenance::stop_cluster_and_lose_last_disk() {
   for (std::size_t client = 0; client < run_.clients_.size(); ++client) {

@@ -16,6 +16,8 @@ class Maintenance {
   void rolling_restart();
   /// The nodes stop in turn under load, and start in any order.
   void stop_cluster();
+  /// The nodes start in the order in which they have stopped, with long pauses.
+  void restart_last_node_late();
   /// Idle nodes stop in turn, and the last one starts with an empty disk.
   void stop_cluster_and_lose_last_disk();
   /// The queues take longer than a lease to cross the links, and no other node may pause.

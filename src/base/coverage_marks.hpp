@@ -88,6 +88,9 @@ inline constexpr CoverageMark unknown_owner_awaited{"a client awaits the failove
 inline constexpr CoverageMark merge_interrupted{"a merge loses its link and is scheduled again"};
 inline constexpr CoverageMark failover_wait_restarted{
     "a client's wait restarts when a silent node is declared down"};
+inline constexpr CoverageMark unsubscribe_survives_merge{
+    "a merge leaves out a subscription that has ended since a move"};
+inline constexpr CoverageMark former_owner_skipped{"a former owner is not asked while the owner is missing"};
 inline constexpr CoverageMark request_redirected{
     "other nodes are asked for a session when its owner goes away"};
 inline constexpr CoverageMark arrival_interrupted{"an arriving session loses the link to its former owner"};
@@ -111,8 +114,6 @@ inline constexpr CoverageMark express_wave{"requested sessions resume while thei
 inline constexpr CoverageMark lane_promoted{"a lane fails over"};
 inline constexpr CoverageMark promoted_will_kept{"a promoted session keeps a will that no peer has"};
 inline constexpr CoverageMark client_awaits_restart{"a client waits for a member that has not restarted yet"};
-inline constexpr CoverageMark unsubscribe_survives_merge{
-    "a merge leaves out a subscription that has ended since a move"};
 inline constexpr CoverageMark disk_fenced{"a node with a hanging disk fences itself"};
 
 // --- partitions

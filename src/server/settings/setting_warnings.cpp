@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "config/anonymous.hpp"
-#include "config/schema/schema.hpp"
+#include "config/schema/secrecy.hpp"
 #include "server/settings/acl_source.hpp"
 
 namespace meshmq::server {

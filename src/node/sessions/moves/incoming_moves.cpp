@@ -126,7 +126,7 @@ void IncomingMoves::ask_holders(const std::string& client_id, Claim& claim) {
     ask(client_id, claim, context_.outgoing.new_owner(client_id), claim.clean_start);
   const std::uint64_t oldest = claim.clean_start ? 0 : oldest_usable(client_id);
   for (const ClientTable::Holder& holder : context_.directory.holders(client_id)) {
-    if (holder.row.stamp.time < oldest) break;
+    if (holder.row.stamp.time < oldest) return context_.log.mark(marks::former_owner_skipped);
     const std::string node(context_.ports.node_of(holder.slot));
     // Sessions older than ours are merged later; the client need not wait for them.
     if (own && !own->over && holder.row.stamp < own->stamp) break;
