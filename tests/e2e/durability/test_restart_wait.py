@@ -3,7 +3,7 @@
 from access.test_session_binding import attempt
 from durability.test_acknowledged import leave_session
 from harness import SceneTest, main
-from support.key_rows import OK
+from support.key_rows import DENIED, OK
 
 
 class RestartWait(SceneTest):
@@ -24,6 +24,13 @@ class RestartWait(SceneTest):
         client = first.client("sleeper", clean=False)
         self.assertTrue(client.session_present)
         self.assertEqual(client.receive_payloads(1), ["queued"])
+
+    def test_another_user_cannot_erase_a_bound_session_meanwhile(self):
+        first, last = self.stop_in_turn({"cluster.restart_wait": "10m", "auth.bind_sessions": "on"})
+        self.assertNotEqual(attempt(first.start(), "other", client_id="sleeper"), OK)
+        last.start()
+        self.assertEqual(attempt(first, "other", client_id="sleeper"), DENIED)
+        self.assertEqual(first.client("sleeper", clean=False).receive_payloads(1), ["queued"])
 
     def test_the_node_that_stopped_last_waits_for_nobody(self):
         _, last = self.stop_in_turn({"cluster.restart_wait": "10m"})

@@ -139,7 +139,7 @@ void IncomingMoves::ask_holders(const std::string& client_id, Claim& claim) {
   }
 }
 
-/// Under pause_minority, a former owner's state must not stand in for a session whose node is missing.
+/// Under pause_minority, a former owner's state must not replace a session whose node is missing.
 std::uint64_t IncomingMoves::oldest_usable(const std::string& client_id) const {
   const SessionMovesPorts& ports = context_.ports;
   if (!ports.refuses_second_session()) return 0;
