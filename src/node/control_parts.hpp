@@ -136,7 +136,7 @@ struct ControlParts {
   AccessAdmin access;
   DynamicSecurity dynsec{access, tables, writer, ports, log};
   Admissions admissions;
-  JoinConflicts join_conflicts{cluster, tables, durable, access.accounts(), log};
+  JoinConflicts join_conflicts{cluster, tables, durable, access, log};
   Watches watches;
   Wills wills;
   StoredWills stored_wills;

@@ -128,7 +128,8 @@ void ApiAccounts::restore_displaced_applications(Now now) {
 }
 
 std::optional<Administrator> ApiAccounts::administrator(std::string_view username) const {
-  return find_account(administrators_, username, Administrator{});
+  const auto stored = find_account(administrators_, username, Administrator{});
+  return !stored && username == configured_administrator ? account_during_join : stored;
 }
 
 void ApiAccounts::put_administrator(std::string_view username, const Administrator& administrator, Now now) {

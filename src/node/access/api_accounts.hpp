@@ -78,6 +78,8 @@ class ApiAccounts {
 
   /// dashboard.default_user.login, if this node's files give it a password other than the well-known one.
   std::string configured_administrator;
+  /// That user's account from before a join. It applies on this node until the cluster's tables have arrived.
+  std::optional<Administrator> account_during_join;
 
   LoginTokens& tokens() { return tokens_; }
   SsoTokens& sso_tokens() { return sso_tokens_; }

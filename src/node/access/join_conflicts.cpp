@@ -34,6 +34,12 @@ std::string describe_access_entries(SharedTable table, const std::vector<std::st
 
 }  // namespace
 
+void JoinConflicts::write_rows(Now now) {
+  follow_membership(now);
+  auto& former = access_.accounts().account_during_join;
+  if (former && access_.has_cluster_tables(now)) former.reset();
+}
+
 void JoinConflicts::follow_membership(Now now) {
   const cluster::Membership& membership = cluster_.membership();
   const bool was_alone = std::exchange(was_alone_, membership.alone());
@@ -61,8 +67,10 @@ void JoinConflicts::follow_membership(Now now) {
 void JoinConflicts::yield_dashboard_password(Now now) {
   const auto table = before_.find(SharedTable::administrators);
   if (table == before_.end()) return;
-  const auto row = table->second.find(accounts_.configured_administrator);
+  ApiAccounts& accounts = access_.accounts();
+  const auto row = table->second.find(accounts.configured_administrator);
   if (row == table->second.end()) return;
+  accounts.account_during_join = accounts.administrator(row->first);
   const cluster::RowStamp stamp{static_cast<std::uint64_t>(now.wall) << 16, row->second.stamp.writer};
   if (!tables_.rows_of(table->first).apply(row->first, stamp, {})) return;
   backdate(table->first);

@@ -8,7 +8,7 @@
 
 #include "base/log.hpp"
 #include "cluster/cluster.hpp"
-#include "node/access/api_accounts.hpp"
+#include "node/access/access_admin.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/tables/durable_tables.hpp"
 #include "node/tables/shared_tables.hpp"
@@ -21,14 +21,14 @@ namespace meshmq::node {
 class JoinConflicts final : public ControlPart {
  public:
   JoinConflicts(const cluster::Cluster& cluster, SharedTables& tables, DurableTables& durable,
-                const ApiAccounts& accounts, Logger log)
-      : cluster_(cluster), tables_(tables), durable_(durable), accounts_(accounts), log_(log) {}
+                AccessAdmin& access, Logger log)
+      : cluster_(cluster), tables_(tables), durable_(durable), access_(access), log_(log) {}
 
   /// The entries that the last join has replaced here, and those that it has brought to the cluster.
   std::vector<std::string> warnings() const { return before_.empty() ? warnings_ : compare(); }
 
   void peer(const PeerEvent&, Now now) override { follow_membership(now); }
-  void write_rows(Now now) override { follow_membership(now); }
+  void write_rows(Now now) override;
   void tick(Now now) override;
 
  private:
@@ -46,7 +46,7 @@ class JoinConflicts final : public ControlPart {
   const cluster::Cluster& cluster_;
   SharedTables& tables_;
   DurableTables& durable_;
-  const ApiAccounts& accounts_;
+  AccessAdmin& access_;
   const Logger log_;
   cluster::ClusterId cluster_id_ = cluster_.membership().id();
   bool was_alone_ = cluster_.membership().alone();
