@@ -87,6 +87,16 @@ bool has_certified_names(const MosquittoOptions& listener) {
   return has_tls(listener) && names_by_certificate(listener);
 }
 
+/// An option that takes usernames from certificates although the listener requests none, so that mosquitto
+/// refuses every client; null if there is none.
+const MosquittoLine* identity_without_certificate(const MosquittoOptions& listener) {
+  if (listener.find("certfile") == nullptr || listener.says("require_certificate")) return nullptr;
+  for (const char* word : {"use_identity_as_username", "use_subject_as_username"}) {
+    if (listener.says(word)) return listener.find(word);
+  }
+  return nullptr;
+}
+
 /// An option that mosquitto enforces with the TLS fields of a version 2 PROXY header; null if there is none.
 const MosquittoLine* proxied_tls_requirement(const MosquittoOptions& listener) {
   const MosquittoLine* version = listener.find("enable_proxy_protocol");
@@ -126,6 +136,8 @@ class MosquittoTranslator {
       set("acl_deny_will_action", "ignore");
     }
     if (conf_.needs_2_1 && (!rules_.empty() || plugin_.is_go_auth)) set("acl_strict_patterns", "on");
+    // The ACL checks the target of a delayed message, whereas mosquitto checks the whole topic.
+    if (conf_.needs_2_1) set("module.delayed", "off");
     write_zones();
     write_broker();
     write_log();
@@ -181,6 +193,11 @@ class MosquittoTranslator {
   }
 
   void note_certificates(const MosquittoOptions& own) {
+    if (const MosquittoLine* identity = identity_without_certificate(own);
+        identity != nullptr && !conf_.needs_2_1)
+      note(*identity,
+           "without require_certificate, mosquitto refuses all clients; MeshMQ accepts those with a valid "
+           "certificate");
     if (!own.says("use_identity_as_username") || has_tls(own) || own.says("require_certificate")) return;
     note(
         *own.find("use_identity_as_username"),
@@ -281,6 +298,9 @@ class MosquittoTranslator {
     if (!has_tls(own) && own.says("use_identity_as_username") && own.says("require_certificate"))
       return lockout(*own.find("use_identity_as_username"),
                      "certfile is not set, so no client can present a certificate");
+    if (const MosquittoLine* identity = identity_without_certificate(own);
+        identity != nullptr && conf_.needs_2_1)
+      return lockout(*identity, "require_certificate is not set, so mosquitto refuses all clients too");
     if (has_psk(own) && access.find("psk_file") == nullptr)
       return lockout(*own.find("psk_hint"), "psk_file is not set");
     if (const MosquittoLine* rules = access.find("acl_file"); rules != nullptr) {

@@ -2,10 +2,11 @@
 
 from harness import SceneTest, main
 from migration.test_mosquitto_2_1 import translate
-from mqtt_client import Client, MqttError
+from mqtt_client import PUBACK, Client, MqttError
 from support import beside_mosquitto
 
 OPEN = "listener 1883\nallow_anonymous true\n"
+OF_2_1 = "packet_buffer_size 4096\n"
 
 
 class Listeners(SceneTest):
@@ -27,6 +28,27 @@ class Listeners(SceneTest):
         done = translate(self.scene, OPEN + "use_identity_as_username true\nrequire_certificate true\n")
         self.assertIn("access.0 = deny all", done.stdout)
         self.assertRegex(done.stderr, "!!!! .*use_identity_as_username true")
+
+    def test_an_identity_from_a_certificate_that_is_not_requested(self):
+        for option in "use_identity_as_username", "use_subject_as_username":
+            text = f"{OPEN}certfile /c\nkeyfile /k\ncafile /a\n{option} true\n"
+            self.assertIn("access.0 = deny all", translate(self.scene, text + OF_2_1).stdout)
+            self.assertNotIn("access.0", translate(self.scene, f"{text}{OF_2_1}require_certificate true\n").stdout)
+            older = translate(self.scene, text)
+            self.assertNotIn("access.0", older.stdout)
+            self.assertIn("mosquitto refuses all clients", older.stderr)
+
+    def test_a_right_to_a_topic_includes_no_delayed_messages(self):
+        rules = self.scene.directory / "acl"
+        rules.write_text("topic readwrite lamp\n")
+        done = translate(self.scene, f"{OPEN}{OF_2_1}acl_file {rules}\n")
+        node = beside_mosquitto.SideBySide.start(self, self.scene.host(), done.stdout)
+        with node.host.connect("127.0.0.1", 1883) as connection:
+            client = Client(connection, "switch", 5).connect()
+            client.subscribe("lamp")
+            for topic, reason in ("lamp", 0), ("$delayed/1/lamp", 0x87):
+                puback = client.wait_for(PUBACK, client.start_publish(topic, b"on", qos=1))
+                self.assertEqual(puback.body[2:3] or b"\0", bytes([reason]))
 
     def test_anonymous_access_opens_only_its_listener(self):
         text = "password_file /users\nacl_file /dev/null\nlistener 1883\nlistener_allow_anonymous true\nlistener 1884\n"
