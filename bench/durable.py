@@ -27,7 +27,6 @@ from brokers import BenchError, MeshNode, free_port
 from lib.durable_brokers import UNMODERATED, AnyDurable, installed, started
 from lib.durable_loads import (
     connected,
-    half_asleep,
     kills,
     prompt_reader,
     publishes,
@@ -114,7 +113,6 @@ def compare(report: Report, options: argparse.Namespace) -> None:
         "QoS 1 to an offline session, window 100": lambda broker: sleeping(broker, 1, 4000, 100),
         "QoS 1 to a client that answers in 1 ms, 32 at a time": slow_reader,
         "QoS 1 to 1,000 offline sessions, window 1": lambda broker: sleeping(broker, 1000, 100, 1),
-        "QoS 1 to 10,000 sessions, half offline, window 1": lambda broker: half_asleep(broker, 10_000),
         "20 connected pairs, QoS 1, window 20": lambda broker: connected(broker, options.bin, 1, False),
         "20 connected pairs, QoS 2, window 20": lambda broker: connected(broker, options.bin, 2, False),
         "20 clean pairs beside an offline session, QoS 1": lambda broker: connected(broker, options.bin, 1, True),
@@ -155,10 +153,8 @@ def restore(report: Report, options: argparse.Namespace) -> None:
     report.section("Start after kill -9", "Each session has 10 messages.")
     kinds = ["disk", *installed()]
     report.table("seconds until a client has its queue", *kinds, *(f"{kind} / disk" for kind in kinds[1:]))
-    for sessions in (2000, 100_000):
-        times = list(in_turns(kinds, options, partial(restart_time, sessions=sessions, messages=10)).values())
-        cells = [spread(one, 2) for one in times]
-        report.row(f"{sessions:,} sessions", *cells, *(ratio(one, times[0]) for one in times[1:]))
+    times = list(in_turns(kinds, options, partial(restart_time, sessions=2000, messages=10)).values())
+    report.row("2,000 sessions", *(spread(one, 2) for one in times), *(ratio(one, times[0]) for one in times[1:]))
 
 
 def time_to_queue(port: int, number: int) -> float:

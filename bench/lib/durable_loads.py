@@ -46,11 +46,19 @@ class Reader:
             self.read(float("inf"))
 
 
+def begin_session(broker: Broker, number: int) -> socket.socket:
+    """Sends CONNECT without waiting. One source address has too few ports for 100,000 sessions."""
+    client = socket.create_connection(("127.0.0.1", broker.port), source_address=(f"127.0.1.{number % 250 + 1}", 0))
+    client.sendall(packet(0x10, text(b"MQTT") + bytes([4, 0, 0, 0]) + text(b"c%d" % number)))
+    return client
+
+
 def put_to_sleep(broker: Broker, topics: list[bytes]) -> None:
     """A session for each topic; a hundred share one write of the disk."""
     for first in range(0, len(topics), 100):
-        clients = [connect(broker.port, b"c%d" % n, clean=False) for n in range(first, min(first + 100, len(topics)))]
+        clients = [begin_session(broker, n) for n in range(first, min(first + 100, len(topics)))]
         for client, topic in zip(clients, topics[first : first + 100], strict=True):
+            assert client.recv(4)[3] == 0
             client.sendall(packet(0x82, b"\0\1" + text(topic) + b"\1"))
         for client in clients:
             client.recv(5)
