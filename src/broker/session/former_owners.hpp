@@ -62,7 +62,10 @@ class FormerOwners {
   void add(std::uint64_t home) {
     std::erase(owners_, home);
     // Forgetting an owner would lose its hints, whereas needless ones are recognized by their IDs.
-    if (owners_.size() == owners_max) owners_.assign(1, any_node);
+    if (owners_.size() == owners_max) {
+      owners_.clear();
+      if (home != any_node) owners_.push_back(any_node);
+    }
     owners_.push_back(home);
   }
 
