@@ -1,6 +1,7 @@
 // Configuration files and settings from the command line: every mistake is a line, none is a crash.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "config/load.hpp"
@@ -27,6 +28,20 @@ void run(Input input) {
 
 }  // namespace
 }  // namespace meshmq::fuzz
+
+/// Weak, because the builds that only replay inputs do not link libFuzzer.
+extern "C" [[gnu::weak]] std::size_t LLVMFuzzerMutate(std::uint8_t* data, std::size_t size,
+                                                      std::size_t size_max);
+
+/// Mostly changes the last value: a changed key only reaches the slow search for a similar one.
+extern "C" std::size_t LLVMFuzzerCustomMutator(std::uint8_t* data, std::size_t size, std::size_t size_max,
+                                               unsigned seed) {
+  const std::size_t equals = meshmq::fuzz::Input(data, size).rest().rfind('=');
+  const bool keeps_keys =
+      seed % 16 != 0 && equals != std::string_view::npos && equals + 1 < size && size <= size_max;
+  const std::size_t kept = keeps_keys ? equals + 1 : 0;
+  return kept + LLVMFuzzerMutate(data + kept, size - kept, size_max - kept);
+}
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   meshmq::fuzz::run(meshmq::fuzz::Input(data, size));

@@ -45,6 +45,8 @@ def run(build, name, seconds):
         f"-rss_limit_mb={MEMORY_MB_MAX}",
         f"-timeout={SECONDS_PER_INPUT_MAX}",
         f"-artifact_prefix={found}/",
+        # The entropic schedule searches a list for each edge, which took four fifths of the time of `session`.
+        "-entropic=0",
         "-print_final_stats=1",
         corpus,
         *old,
@@ -70,6 +72,13 @@ def write_export_seeds(directory):
             (directory / pathlib.Path(entry.name).name).write_bytes(archive.extractfile(entry).read())
 
 
+def write_config_seeds(directory: pathlib.Path) -> None:
+    """Each example of the shipped file, because mutation hardly ever finds the name of a key."""
+    text = (HERE.parent / "etc/meshmq.conf").read_text()
+    for line, key in re.findall(r"^#?(([a-z][\w.]+) =.*\n)", text, re.MULTILINE):
+        (directory / key).write_text(line)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("build", type=pathlib.Path)
@@ -80,6 +89,7 @@ def main():
     options = parser.parse_args()
     subprocess.run([options.build / "bin" / "fuzz_seeds", options.build / "seeds"], check=True)
     write_export_seeds(options.build / "seeds/emqx5_export")
+    write_config_seeds(options.build / "seeds/config")
     good = True
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         seconds = 0 if options.replay else options.seconds
