@@ -71,6 +71,9 @@ class Server:
             raise Failed(f"{failure}\n{(self.directory / 'log').read_text()[-3000:]}") from None
 
     def stop(self):
+        if self.process.poll() not in (None, 0, -self.stop_signal):
+            log = (self.directory / "log").read_text(errors="replace")
+            print(f"{self.name} on port {self.port} had ended with {self.process.returncode}:\n{log[-6000:]}")
         self.process.send_signal(self.stop_signal)
         self.process.wait(PATIENCE)
 
