@@ -40,7 +40,8 @@ class LongFailover(SceneTest):
         self.assertIn("waiting for a failover", not_ready(owner))
         self.assertNotIn("session_copies_missing", alarms(owner))
         unthrottle(replica)
-        eventually(owner.read_ports, "the owner is ready")
+        # A node that loses a link opens its listeners while it is still paused.
+        eventually(lambda: owner.read_ports() and not not_ready(owner), "the owner is ready")
         self.assertIn("sessions on this disk have failed over", owner.log())
 
     def resume(self, node, name, payload):
