@@ -56,7 +56,10 @@ void answer_status(const Context& context, const Call& call, const std::string& 
                       }));
   }
   if (!status.recovery.empty()) json.emplace_back("recovery", recovery_json(status));
-  call.answer(before + format_status(status) + format_split(status), Json::object(json));
+  if (call.json) return call.answer({}, Json::object(json));
+  call.done({.outcome = Outcome::done,
+             .text = before + format_status(status) + format_split(status),
+             .notice = format_recovery(status)});
 }
 
 /// The end of join, leave and force-leave.

@@ -114,7 +114,7 @@ class BundleCollector : public std::enable_shared_from_this<BundleCollector> {
       for (const TarFile& file : files.value_or(std::vector<TarFile>()))
         add(node + "/" + file.path, std::string(file.bytes));
     } else if (part.from_json == nullptr) {
-      add(node + "/" + part.file, redact_(answer->text));
+      add(node + "/" + part.file, redact_(answer->text + answer->notice));
     } else {
       const json::Value value = json::parse_json(answer->text).value_or(json::Value());
       add(node + "/" + part.file, redact_(part.from_json(*context_.diagnostics, value)));

@@ -86,6 +86,11 @@ std::string format_split(const node::ClusterStatus& status) {
   for (const std::string& node : status.missing)
     text += "Unreachable   : " + erldist::print_atom(node) + ": missing for longer than cluster.autoclean\n";
   if (!status.clocks.empty()) text += "Clock skew    : " + node::text_of(status.clocks) + "\n";
+  return text;
+}
+
+std::string format_recovery(const node::ClusterStatus& status) {
+  std::string text;
   for (const node::RecoveryTask& task : status.recovery)
     text += "Recovery      : " + node::text_of(task) + "\n";
   return text;

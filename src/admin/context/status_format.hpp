@@ -13,6 +13,8 @@ namespace meshmq::admin {
 std::string format_status(const node::ClusterStatus& status);
 /// The lines behind it while the cluster is split; otherwise empty.
 std::string format_split(const node::ClusterStatus& status);
+/// For standard error: a healthy cluster has such tasks too, and scripts parse its status as EMQ X's.
+std::string format_recovery(const node::ClusterStatus& status);
 Json recovery_json(const node::ClusterStatus& status);
 
 }  // namespace meshmq::admin

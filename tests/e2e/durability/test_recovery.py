@@ -10,6 +10,7 @@ import unittest
 from durability.test_acknowledged import leave_session, wait_down, wait_replicated
 from harness import PATIENCE, eventually, eventually_equal, main
 from support.browser_steps import BrowserTest
+from support.findings import bundle_of
 from support.health import local, not_ready
 
 COUNT = 200
@@ -126,7 +127,9 @@ class Recovery(BrowserTest):
             publisher.publish(f"{number}/{'x' * 1000}", str(number), qos=1)
         buffering = (restarted.name, "buffering", away.name)
         self.assertLess(eventually(lambda: tasks(witness).get(buffering), "the buffer")["bytes_left"], 1_000_000)
-        self.assertIn(f"{restarted.name} buffers messages for {away.name}", witness.ctl("cluster", "status").out)
+        self.assertEqual(witness.status()[1], [away.name])
+        self.assertIn(f"{restarted.name} buffers messages for {away.name}", witness.ctl("cluster", "status").err)
+        self.assertIn("buffers messages for", bundle_of(witness)[f"{witness.name}/cluster.txt"])
         self.assert_backlog(away.start(), 300)
         eventually_equal(lambda: tasks(witness), {}, "the end of the recovery")
 
