@@ -10,7 +10,7 @@ import resource
 from functools import partial
 
 from durable import measure
-from lib.durable_brokers import RabbitMQ, installed
+from lib.durable_brokers import installed
 from lib.durable_loads import half_asleep, restart_time
 from report import ROOT, Report, add_out, place
 
@@ -27,10 +27,11 @@ def restart(report: Report, options: argparse.Namespace) -> None:
     report.section(
         "Start with 100,000 sessions",
         """Each session has 10 messages when the broker is killed. RabbitMQ is left out, because it already needs
-        [many seconds for 2,000 sessions](#start-after-kill--9).""",
+        [many seconds for 2,000 sessions](#start-after-kill--9). So is NATS, whose version 2.9 does not complete this
+        load and its set-up within ten minutes.""",
     )
     report.table("broker", "seconds until a client has its queue")
-    for kind in "disk", *(name for name in installed() if name != RabbitMQ.name):
+    for kind in "disk", "mosquitto":
         result = measure(kind, options, partial(restart_time, sessions=100_000, messages=10))
         report.row(kind, result if isinstance(result, str) else f"{result:.1f}")
 
