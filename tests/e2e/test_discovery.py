@@ -190,7 +190,7 @@ class Discovery(WithEtcd):
         first = self.dnsmasq(server, *[record(host.address) for host in hosts[:2]])
         # Whoever finds them is found: the third has no record, but asks too.
         wait_running(nodes)
-        self.assertEqual(list(found(nodes[0])), [nodes[1].name])
+        eventually(lambda: list(found(nodes[0])) == [nodes[1].name], "the first node has asked again")
         first.terminate()
         first.wait()
         self.dnsmasq(server, *[record(host.address) for host in hosts])
