@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
 #include "broker/queues/backlog_view.hpp"
 
 namespace meshmq::broker {
@@ -50,6 +51,7 @@ std::uint64_t StreamLog::bytes_in(const Session& lane) {
 }
 
 StreamStats StreamLog::stats() const {
+  MESHMQ_ASSERT(belongs_to(&lane_), "the epoch of the log has ended");
   StreamStats stats = totals_;
   stats.messages = lane_.queue ? lane_.queue->size() : 0;
   stats.bytes = bytes_in(lane_);
@@ -66,6 +68,7 @@ bool StreamLog::is_frozen() const {
 // ---------------------------------------------------------------- appending
 
 void StreamLog::append(Outgoing outgoing, std::uint64_t space, Now now) {
+  MESHMQ_ASSERT(belongs_to(&lane_), "the epoch of the log has ended");
   if (recent_ids_.contains(outgoing.message->id(), world_.journal.dedup_ids_expire()))
     return world_.journal.wait_for_original_commit();
   if (const auto stamp = stamp_of_record(*outgoing.message)) return merge(std::move(outgoing), *stamp);
@@ -137,6 +140,7 @@ bool StreamLog::erase(RowNumber row) {
 }
 
 bool StreamLog::trim(const StreamDefinition& limits, std::uint64_t space, Now now) {
+  MESHMQ_ASSERT(belongs_to(&lane_), "the epoch of the log has ended");
   if (!is_indexed_ || is_frozen() || !lane_.queue) return true;
   const StreamTime oldest =
       limits.retention == Duration(0) ? 0 : stream_time(now.wall - limits.retention.count());
@@ -166,6 +170,7 @@ bool StreamLog::trim(const StreamDefinition& limits, std::uint64_t space, Now no
 // ---------------------------------------------------------------- indexing
 
 std::vector<RowNumber> StreamLog::rows_to_index() {
+  MESHMQ_ASSERT(belongs_to(&lane_), "the epoch of the log has ended");
   if (is_indexed_ || is_frozen()) return {};
   const BacklogView backlog(world_.journal, lane_, nullptr);
   std::vector<RowNumber> rows;
@@ -177,6 +182,7 @@ std::vector<RowNumber> StreamLog::rows_to_index() {
 }
 
 void StreamLog::index_rows(const std::vector<StoredMessage>& rows) {
+  MESHMQ_ASSERT(belongs_to(&lane_) && !is_indexed_, "the rows must come from rows_to_index() of this log");
   if (is_frozen()) return;
   for (const StoredMessage& stored : rows) {
     const Outgoing& found = stored.outgoing;
@@ -197,6 +203,7 @@ void StreamLog::index_rows(const std::vector<StoredMessage>& rows) {
 // ---------------------------------------------------------------- reading
 
 bool StreamLog::descends_from(const StreamPosition& position) const {
+  MESHMQ_ASSERT(is_indexed_, "a log is read only after it is indexed");
   const auto known = state_.epochs.find(position.tip.epoch);
   return position.revision == state_.revision &&
          position.tip.ts <= (known == state_.epochs.end() ? 0 : known->second);

@@ -13,8 +13,18 @@
 
 namespace meshmq::broker {
 
-/// A log lasts for one epoch, from the lane's arrival until its departure. The log appends at once, but can
-/// be read and trimmed only after it has indexed the rows that the lane brought along. Rationale: ADR 40.
+/// A stream is read in order of time, but its lane's rows are not in that order: a move renumbers them, and a
+/// merge appends older records. This class stamps each message with a time, and indexes the rows by it. A log
+/// lasts for one epoch, from the lane's arrival on this worker until its departure. It appends at once, but
+/// can be read and trimmed only after it has indexed the rows that the lane brought along. See ADR 40.
+///
+/// Invariant: a new message gets a later time than every record in the lane, whatever the wall clock shows,
+/// because the lane's head reserves times ahead of their use. No two indexed records have the same time.
+///
+/// For example, a lane arrives with records at 100 and 200 and a reservation up to 300, on a node whose clock
+/// shows 150. A new message is stamped after 300 and stored at once. Readers wait until index_rows() has seen
+/// the two older rows, and then get all three in order.
+///
 /// Thread rule: one owner.
 class StreamLog {
  public:
@@ -39,7 +49,7 @@ class StreamLog {
   std::vector<RowNumber> rows_to_index();
   void index_rows(const std::vector<StoredMessage>& rows);
 
-  // --- reading
+  // --- reading: descends_from() and continues() require is_indexed()
   const StreamIndex& index() const { return index_; }
   /// The position after the newest message, committed or not.
   StreamPosition end() const { return {newest_, state_.revision, tip_}; }
