@@ -23,11 +23,4 @@ const ResourceType* find_resource_type(std::string_view name) {
   return found == types.end() ? nullptr : &*found;
 }
 
-const ActionType* find_action_type(const ResourceType& type, std::string_view name) {
-  for (const ActionType& action : type.actions) {
-    if (action.name == name) return &action;
-  }
-  return nullptr;
-}
-
 }  // namespace meshmq::rule

@@ -12,6 +12,5 @@ namespace meshmq::rule {
 std::span<const ResourceType> resource_types();
 /// nullptr if there is none.
 const ResourceType* find_resource_type(std::string_view name);
-const ActionType* find_action_type(const ResourceType& type, std::string_view name);
 
 }  // namespace meshmq::rule
