@@ -73,15 +73,14 @@ void preview_access(Context& context, const Call& call) {
   RemoteCommand command{{"auth", "preview-here"}, {.json = call.json}};
   command.words.insert(command.words.end(), call.words.begin(), call.words.end());
   // `acl reload` concerns this node only.
-  if (call.words[1] == "reload") {
-    return run_on_node(context, context.name, command, call.now,
-                       [call, name = context.name](const Result<Answer>& answer) {
-                         answer_reviews(call, {{name, answer}});
-                       });
-  }
+  if (call.words[1] == "reload")
+    return run_on_nodes(context, {context.name}, command, call.now, std::bind_front(answer_reviews, call));
   run_on_every_node(context, command, call.now, [&context, call](AnswersByNode answers) {
-    for (const std::string& name : context.control.status().stopped_nodes)
-      answers.emplace(name, Answer{Outcome::refused, "the node is stopped or unreachable"});
+    for (const std::string& name : context.control.status().stopped_nodes) {
+      const auto it = std::ranges::lower_bound(answers, name, {}, &AnswersByNode::value_type::first);
+      if (it == answers.end() || it->first != name)
+        answers.emplace(it, name, Answer{Outcome::refused, "the node is stopped or unreachable"});
+    }
     answer_reviews(call, answers);
   });
 }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <memory>
 
 #include "admin/commands/command.hpp"
 
@@ -44,17 +43,17 @@ void run_on_node(Context& context, const std::string& node, const RemoteCommand&
                             [done](Answer answer) { done(std::move(answer)); });
 }
 
+void run_on_nodes(Context& context, const std::vector<std::string>& nodes, const RemoteCommand& command,
+                  Now now, const std::function<void(const AnswersByNode&)>& done) {
+  const auto ask = [&](const std::string& node, auto take) {
+    run_on_node(context, node, command, now, take);
+  };
+  ask_nodes<Answer>(nodes, ask, done);
+}
+
 void run_on_every_node(Context& context, const RemoteCommand& command, Now now,
                        const std::function<void(const AnswersByNode&)>& done) {
-  const std::vector<std::string> nodes = context.control.status().running_nodes;
-  const auto answers = std::make_shared<AnswersByNode>();
-  for (const std::string& node : nodes) {
-    run_on_node(context, node, command, now,
-                [answers, node, done, count = nodes.size()](const Result<Answer>& answer) {
-                  answers->emplace(node, answer);
-                  if (answers->size() == count) done(*answers);
-                });
-  }
+  run_on_nodes(context, context.control.status().running_nodes, command, now, done);
 }
 
 std::span<const Command> relay_commands() {

@@ -149,8 +149,8 @@ bool run_resources(Context& context, const Call& call) {
   } else if (call.is("restart", 1) && !integration_of(context).catalog().resources.contains(call.words[1])) {
     call.refuse("Cannot find " + call.words[1]);
   } else if (call.is("restart", 1)) {
-    ask_all_nodes(context, {"restart", call.words[1]}, call.now,
-                  [call](const NodeAnswers&) { answer_outcome(call, {}); });
+    survey_rule_nodes(context, {"restart", call.words[1]}, call.now,
+                      [call](const NodeAnswers&) { answer_outcome(call, {}); });
   } else if (force || call.is("delete", 1)) {
     delete_resource(context, call.words[1], force, call.now, [call](const Result<void>& outcome) {
       answer_outcome(call, !outcome && outcome.error().code == Errc::not_found ? Result<void>() : outcome);

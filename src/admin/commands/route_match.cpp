@@ -2,13 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <utility>
 
 #include "admin/commands/command.hpp"
+#include "admin/commands/every_node.hpp"
 #include "admin/context/node_listings.hpp"
 #include "admin/context/row.hpp"
 #include "topic/filter.hpp"
@@ -17,13 +16,9 @@ namespace meshmq::admin {
 
 namespace {
 
-/// What has come so far; the last answer ends it.
 struct Match {
-  Call call;
-  std::string topic;
-  node::MatchedRoutes routes;
-  std::map<std::string, Result<Answer>> subscribers{};
-  std::size_t missing = 0;
+  const node::MatchedRoutes& routes;
+  const AnswersByNode& subscribers;
 };
 
 std::string trimmed(std::string text) {
@@ -80,28 +75,16 @@ Json to_json(const Match& match) {
                        {"subscribers", Json::object(subscribers)}});
 }
 
-void take(const std::shared_ptr<Match>& match, const std::string& node, const Result<Answer>& answer) {
-  match->subscribers.emplace(node, answer);
-  if (--match->missing == 0) match->call.answer(describe(*match), to_json(*match));
-}
-
-void ask_for_subscribers(Context& context, const std::shared_ptr<Match>& match, Now now) {
-  const Call& call = match->call;
+void ask_for_subscribers(Context& context, const Call& call, const node::MatchedRoutes& routes, Now now) {
   std::set<std::string> nodes;
-  for (const auto& route : match->routes.routes) nodes.insert(route.node);
-  for (const auto& group : match->routes.groups) nodes.insert(group.node);
-  match->missing = nodes.size();
-  if (nodes.empty()) return call.answer(describe(*match), to_json(*match));
-  const RemoteCommand question{{"subscriptions", "match", match->topic}, {call.json, call.caller_gone}};
-  for (const std::string& node : nodes) {
-    const auto done = [match, node](const Result<Answer>& answer) { take(match, node, answer); };
-    if (node == context.name) {
-      CommandTable(context).run(question.words, question.options, now,
-                                [done](const Answer& answer) { done(answer); });
-    } else {
-      context.ask_peer(node, question, now, done);
-    }
-  }
+  for (const auto& route : routes.routes) nodes.insert(route.node);
+  for (const auto& group : routes.groups) nodes.insert(group.node);
+  const RemoteCommand question{{"subscriptions", "match", call.words[1]}, {call.json, call.caller_gone}};
+  run_on_nodes(context, {nodes.begin(), nodes.end()}, question, now,
+               [call, routes](const AnswersByNode& answers) {
+                 const Match match{routes, answers};
+                 call.answer(describe(match), to_json(match));
+               });
 }
 
 }  // namespace
@@ -109,11 +92,11 @@ void ask_for_subscribers(Context& context, const std::shared_ptr<Match>& match, 
 void match_routes(Context& context, const Call& call) {
   const std::string& topic = call.words[1];
   if (!topic::is_valid_name(topic)) return call.refuse("Invalid topic name: " + topic);
-  find_routes(
-      context, topic, call.caller_gone, [&context, call](const Result<node::MatchedRoutes>& routes, Now now) {
-        if (!routes) return call.refuse(routes.error().message);
-        ask_for_subscribers(context, std::make_shared<Match>(Match{call, call.words[1], *routes}), now);
-      });
+  find_routes(context, topic, call.caller_gone,
+              [&context, call](const Result<node::MatchedRoutes>& routes, Now now) {
+                if (!routes) return call.refuse(routes.error().message);
+                ask_for_subscribers(context, call, *routes, now);
+              });
 }
 
 }  // namespace meshmq::admin

@@ -96,8 +96,8 @@ bool run_rules(Context& context, const Call& call) {
   } else if (call.is("reset-metrics", 1) && !exists) {
     call.refuse("Cannot find " + call.words[1]);
   } else if (call.is("reset-metrics", 1)) {
-    ask_all_nodes(context, {"reset", call.words[1]}, call.now,
-                  [call](const NodeAnswers&) { answer_outcome(call, {}); });
+    survey_rule_nodes(context, {"reset", call.words[1]}, call.now,
+                      [call](const NodeAnswers&) { answer_outcome(call, {}); });
   } else {
     // Between nodes.
     const auto answer = call.words[0] == "local"

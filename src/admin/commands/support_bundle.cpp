@@ -84,13 +84,12 @@ class BundleCollector : public std::enable_shared_from_this<BundleCollector> {
 
   void start() {
     for (const std::string& node : members_that_are_down(context_)) missing_[node] = "stopped or unreachable";
-    const std::vector<std::string> nodes = context_.control.status().running_nodes;
-    pending_ = nodes.size() * std::size(bundle_parts) + 1;
-    for (const std::string& node : nodes) {
-      for (const BundlePart& part : bundle_parts) {
-        run_on_node(context_, node, {split_list(part.command), {.json = part.from_json != nullptr}}, now_,
-                    std::bind_front(&BundleCollector::receive, shared_from_this(), node, part));
-      }
+    for (const BundlePart& part : bundle_parts) {
+      run_on_every_node(context_, {split_list(part.command), {.json = part.from_json != nullptr}}, now_,
+                        [self = shared_from_this(), part](const AnswersByNode& answers) {
+                          for (const auto& [node, answer] : answers) self->receive(node, part, answer);
+                          self->finish_part();
+                        });
     }
     check_cluster(context_, now_, [self = shared_from_this()](const Checkup& checkup) {
       self->add("findings.txt", self->redact_(checkup.text()));
@@ -119,7 +118,6 @@ class BundleCollector : public std::enable_shared_from_this<BundleCollector> {
       const json::Value value = json::parse_json(answer->text).value_or(json::Value());
       add(node + "/" + part.file, redact_(part.from_json(*context_.diagnostics, value)));
     }
-    finish_part();
   }
 
   void finish_part() {
@@ -140,7 +138,7 @@ class BundleCollector : public std::enable_shared_from_this<BundleCollector> {
   const Now now_;
   const BundleDone done_;
   const Diagnostics::Redact redact_;
-  std::size_t pending_ = 0;
+  std::size_t pending_ = std::size(bundle_parts) + 1;  ///< the parts and the findings
   BundleFiles files_;
   std::map<std::string, std::string> missing_;  ///< why, by node
 };

@@ -5,6 +5,7 @@
 
 #include <sstream>
 
+#include "admin/context/ask_nodes.hpp"
 #include "admin/context/context.hpp"
 
 namespace meshmq::admin {
@@ -21,40 +22,25 @@ std::vector<std::string> names_in_scope(const broker::ReviewScope& scope) {
   return words;
 }
 
-struct AffectedCount {
-  Context& context;
-  std::shared_ptr<Effect> effect;
-  EffectScope::Respond respond;
-  std::set<std::string> awaited;
-  node::OperationId timer{};
-  broker::AccessFindings sum{};
-
-  /// A node of an earlier version answers with the usage, and adds nothing.
-  void add(const std::string& node, const Result<Answer>& answer) {
-    if (!answer) return;
+void warn_of_affected(Effect& effect, const NodeReplies<Answer>& replies) {
+  broker::AccessFindings sum;
+  for (const auto& [node, answer] : replies) {
+    // A node of an earlier version answers with the usage, and adds nothing.
+    std::istringstream numbers(answer && answer->outcome == Outcome::done ? answer->text : "");
     broker::AccessFindings found;
-    std::istringstream numbers(answer->outcome == Outcome::done ? answer->text : "");
     if (numbers >> found.clients >> found.subscriptions >> found.resumed >> found.unchecked) sum.add(found);
-    awaited.erase(node);
-    if (awaited.empty() && context.control.operator_writes().cancel_timer(timer))
-      context.operation_done(timer, {});
   }
-
-  void finish() {
-    context.counts.end(context.control.operator_writes().last_turn().mono);
-    std::vector<std::string> parts;
-    if (sum.any())
-      parts.push_back(
-          fmt::format("{} clients and {} subscriptions are denied", sum.clients, sum.subscriptions));
-    if (sum.resumed != 0) parts.push_back(fmt::format("{} suspended subscriptions resume", sum.resumed));
-    if (sum.unchecked != 0) parts.push_back(fmt::format("{} subscriptions are unchecked", sum.unchecked));
-    if (!awaited.empty())
-      parts.push_back(fmt::format("the clients of {} were not counted in time", fmt::join(awaited, ", ")));
-    if (!parts.empty())
-      effect->warn(fmt::format("after this change, {}: see `auth review`", fmt::join(parts, "; ")));
-    respond(*effect);
-  }
-};
+  std::vector<std::string> parts;
+  if (sum.any())
+    parts.push_back(
+        fmt::format("{} clients and {} subscriptions are denied", sum.clients, sum.subscriptions));
+  if (sum.resumed != 0) parts.push_back(fmt::format("{} suspended subscriptions resume", sum.resumed));
+  if (sum.unchecked != 0) parts.push_back(fmt::format("{} subscriptions are unchecked", sum.unchecked));
+  if (const auto silent = silent_nodes(replies); !silent.empty())
+    parts.push_back(fmt::format("the clients of {} were not counted in time", fmt::join(silent, ", ")));
+  if (!parts.empty())
+    effect.warn(fmt::format("after this change, {}: see `auth review`", fmt::join(parts, "; ")));
+}
 
 }  // namespace
 
@@ -74,17 +60,19 @@ void count_affected(Context& context, const std::vector<std::string>& nodes,
   const Now now = context.control.operator_writes().last_turn();
   const std::vector<std::string> names = names_in_scope(std::exchange(effect->affected(), {.all = false}));
   if (context.access == nullptr || !context.counts.try_begin(now.mono)) return respond(*effect);
-  const auto count = std::make_shared<AffectedCount>(
-      AffectedCount{context, effect, std::move(respond), {nodes.begin(), nodes.end()}});
-  count->timer = context.await([count](const Result<void>&) { count->finish(); });
-  context.control.operator_writes().start_timer(count->timer, affected_count_wait);
   RemoteCommand command{{"auth", "count-here"}};
   command.words.insert(command.words.end(), names.begin(), names.end());
-  for (const std::string& node : nodes) {
-    const auto add = [count, node](const Result<Answer>& answer) { count->add(node, answer); };
-    node == context.name ? count_affected_here(context, names, add)
-                         : context.ask_peer(node, command, now, add);
-  }
+  const auto ask = [&](const std::string& node, auto take) {
+    node == context.name ? count_affected_here(context, names, take)
+                         : context.ask_peer(node, command, now, take);
+  };
+  const auto counted = [&context, effect, respond = std::move(respond)](const NodeReplies<Answer>& replies) {
+    context.counts.end(context.control.operator_writes().last_turn().mono);
+    warn_of_affected(*effect, replies);
+    respond(*effect);
+  };
+  const auto give_up = [stop = ask_nodes<Answer>(nodes, ask, counted)](const Result<void>&) { stop(); };
+  context.control.operator_writes().start_timer(context.await(give_up), affected_count_wait);
 }
 
 void count_affected_here(Context& context, std::span<const std::string> names,

@@ -8,6 +8,7 @@
 
 #include <map>
 #include <set>
+#include "admin/context/ask_nodes.hpp"
 #include "admin/context/context.hpp"
 #include "admin/context/switchable_group.hpp"
 #include "node/access/access_admin.hpp"
@@ -33,6 +34,10 @@ std::vector<ConfigChange> all_with(const ConfigValues& values, const std::string
   return changes;
 }
 
+void append_changes(std::vector<ConfigChange>& changes, const std::vector<ConfigChange>& more) {
+  changes.insert(changes.end(), more.begin(), more.end());
+}
+
 /// A change for the whole cluster while the nodes are asked.
 class ClusterChange : public std::enable_shared_from_this<ClusterChange> {
  public:
@@ -46,13 +51,28 @@ class ClusterChange : public std::enable_shared_from_this<ClusterChange> {
         now_(now),
         done_(std::move(done)) {}
 
-  void answered(const std::vector<ConfigChange>& changes) {
-    changes_.insert(changes_.end(), changes.begin(), changes.end());
-    if (--waiting_ == 0) finish();
-  }
-  /// One answer more will come.
-  void expect() { ++waiting_; }
   const ConfigValues& values() const { return values_; }
+  /// Stores the values, unless this is a dry run or a node has refused them.
+  void finish(std::vector<ConfigChange> changes) {
+    changes_ = std::move(changes);
+    if (options_.live) refuse_what_is_not_live();
+    std::erase_if(changes_, [this](const ConfigChange& change) {
+      return values_.size() > 1 && change.key == acl_copy_setting && change.result != ConfigResult::refused;
+    });
+    if (options_.dry_run) return done_(changes_);
+    if (!any_refused(changes_)) {
+      for (const auto& [key, value] : values_)
+        context_.control.shared_settings().put(key, value, author_, now_);
+    }
+    std::stable_sort(changes_.begin(), changes_.end(),
+                     [](const ConfigChange& a, const ConfigChange& b) { return a.node < b.node; });
+    std::set<std::string> peers;
+    for (const ConfigChange& change : changes_) {
+      if (change.result == ConfigResult::changed && change.node != context_.name) peers.insert(change.node);
+    }
+    if ((peers.empty() && !options_.live) || any_refused(changes_)) return done_(changes_);
+    context_.when_known(now_, [self = shared_from_this(), peers] { self->wait_until_applied(peers); });
+  }
 
  private:
   void refuse_what_is_not_live() {
@@ -75,36 +95,14 @@ class ClusterChange : public std::enable_shared_from_this<ClusterChange> {
                   [](const ConfigChange& change) { return change.result != ConfigResult::refused; });
   }
 
-  void finish() {
-    if (options_.live) refuse_what_is_not_live();
-    std::erase_if(changes_, [this](const ConfigChange& change) {
-      return values_.size() > 1 && change.key == acl_copy_setting && change.result != ConfigResult::refused;
-    });
-    if (options_.dry_run) return done_(changes_);
-    if (!any_refused(changes_)) {
-      for (const auto& [key, value] : values_)
-        context_.control.shared_settings().put(key, value, author_, now_);
-    }
-    std::stable_sort(changes_.begin(), changes_.end(),
-                     [](const ConfigChange& a, const ConfigChange& b) { return a.node < b.node; });
-    std::set<std::string> peers;
-    for (const ConfigChange& change : changes_) {
-      if (change.result == ConfigResult::changed && change.node != context_.name) peers.insert(change.node);
-    }
-    if ((peers.empty() && !options_.live) || any_refused(changes_)) return done_(changes_);
-    context_.when_known(now_, [self = shared_from_this(), peers] { self->wait_until_applied(peers); });
-  }
-
   /// A node acknowledges a row before its workers have the new settings. They answer a query only after that.
   void wait_until_applied(const std::set<std::string>& peers) {
-    if (peers.empty()) return done_(changes_);
-    waiting_ = peers.size();
-    for (const std::string& node : peers) {
-      context_.ask_peer(node, {{"broker", "stats"}, {.json = true}}, now_,
-                        [self = shared_from_this()](const Result<Answer>&) {
-                          if (--self->waiting_ == 0) self->done_(self->changes_);
-                        });
-    }
+    const auto ask = [this](const std::string& node, auto take) {
+      context_.ask_peer(node, {{"broker", "stats"}, {.json = true}}, now_, take);
+    };
+    ask_nodes<Answer>(
+        {peers.begin(), peers.end()}, ask,
+        [self = shared_from_this()](const NodeReplies<Answer>&) { self->done_(self->changes_); });
   }
 
   Context& context_;
@@ -113,7 +111,6 @@ class ClusterChange : public std::enable_shared_from_this<ClusterChange> {
   const node::SettingAuthor author_;
   const Now now_;
   const Done done_;
-  std::size_t waiting_ = 0;
   std::vector<ConfigChange> changes_;
 };
 
@@ -198,22 +195,20 @@ void change_on_members(Context& context, ConfigValues values, ClusterOptions opt
   const auto change = std::make_shared<ClusterChange>(
       context, values, options, now,
       options.dry_run ? done : reporting_effect(context, values, /*cluster=*/true, done));
-  const node::ClusterStatus status = context.control.status();
+  node::ClusterStatus status = context.control.status();
+  std::erase(status.running_nodes, context.name);
   RemoteCommand command{{"conf", "try"}, {.json = true}};
   for (const auto& [key, value] : values) command.words.push_back(fmt::format("{}={}", key, value));
-  change->expect();
-  for (const std::string& node : status.running_nodes) {
-    if (node == context.name) continue;
-    change->expect();
-    context.ask_peer(node, command, now, [change, node](const Result<Answer>& answer) {
-      change->answered(answer_of(node, change->values(), answer));
-    });
-  }
-  for (const std::string& node : status.stopped_nodes) {
-    change->expect();
-    change->answered(all_with(values, node, ConfigResult::later, "the node is unreachable"));
-  }
-  change->answered(context.configuration->try_for_cluster(values));
+  std::vector<ConfigChange> changes;
+  for (const std::string& node : status.stopped_nodes)
+    append_changes(changes, all_with(values, node, ConfigResult::later, "the node is unreachable"));
+  append_changes(changes, context.configuration->try_for_cluster(values));
+  const auto ask = [&](const std::string& node, auto take) { context.ask_peer(node, command, now, take); };
+  ask_nodes<Answer>(status.running_nodes, ask, [change, changes](const NodeReplies<Answer>& replies) mutable {
+    for (const auto& [node, answer] : replies)
+      append_changes(changes, answer_of(node, change->values(), answer));
+    change->finish(std::move(changes));
+  });
 }
 
 }  // namespace

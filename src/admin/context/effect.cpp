@@ -28,14 +28,14 @@ std::vector<std::string> lagging_members(Context& context) {
 
 }  // namespace
 
-void Effect::warn(std::string_view text) {
+void Effect::add(std::string_view text, const Logger& log) {
   std::string line = printable(shortened(text, effect_warning_bytes_max));
   if (std::ranges::count(warnings_, line) > 0) return;
   if (warnings_.size() == warnings_max) {
     ++omitted_;
     return;
   }
-  log_.warning("{}", line);
+  log.warning("{}", line);
   warnings_.push_back(std::move(line));
 }
 

@@ -26,7 +26,9 @@ class Effect {
   explicit Effect(Logger log = {}) : log_(log) {}
 
   /// Reports and logs something that defeats the change, or that its author may not expect.
-  void warn(std::string_view text);
+  void warn(std::string_view text) { add(text, log_); }
+  /// The same without logging, for requests that only read and may be polled.
+  void note(std::string_view text) { add(text, Logger()); }
   /// Printable, and one line each.
   std::vector<std::string> warnings() const;
   /// Nothing changes, so the warnings are not logged.
@@ -36,6 +38,8 @@ class Effect {
   void affects_all() { affected_ = {}; }
 
  private:
+  void add(std::string_view text, const Logger& log);
+
   Logger log_;
   broker::ReviewScope affected_{.all = false};
   std::vector<std::string> warnings_;

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <set>
 
 #include "admin/queues/survey.hpp"
@@ -48,8 +47,8 @@ class ImportRouteWait : public std::enable_shared_from_this<ImportRouteWait> {
     while (!left_.empty() && batch.size() < batch_max) batch.push_back(left_.extract(left_.begin()).value());
     unanswered_ = batch.size();
     for (const DeclaredName& one : batch) {
-      const auto take = [self = shared_from_this(), one](const std::vector<json::Value>& answers) {
-        self->answered(one, std::ranges::all_of(answers, &json::Value::is_object));
+      const auto take = [self = shared_from_this(), one](const NodeAnswers& answers) {
+        self->answered(one, answers.all_objects());
       };
       const std::vector<std::string> words{"await-route", one.second};
       one.first == "queues" ? survey_queue_nodes(context_, words, now, take)

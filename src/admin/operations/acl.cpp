@@ -7,6 +7,7 @@
 #include <memory>
 #include <set>
 
+#include "admin/context/ask_nodes.hpp"
 #include "admin/context/bulk.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/operations/access_warnings.hpp"
@@ -168,25 +169,17 @@ void clear_access_cache(Context& context, const broker::Forgetting& what, const 
   std::erase_if(peers, [&](const std::string& peer) {
     return peer == context.name || (!only.empty() && peer != only);
   });
-  if (peers.empty()) return done({});
-  struct Tally {
-    std::size_t missing = 0;
-    std::vector<std::string> silent{};
-  };
-  const auto tally = std::make_shared<Tally>(Tally{peers.size()});
   const RemoteCommand command{
       {"auth", "forget-here", what.client_id, what.username, what.acl_only ? "rules" : "all"}};
-  for (const std::string& peer : peers) {
+  const auto ask = [&](const std::string& peer, auto take) { context.ask_peer(peer, command, now, take); };
+  ask_nodes<Answer>(peers, ask, [done](const NodeReplies<Answer>& replies) {
     // A node too old to know the command has no backends, so any answer will do.
-    context.ask_peer(peer, command, now, [tally, peer, done](const Result<Answer>& answer) {
-      if (!answer) tally->silent.push_back(peer);
-      if (--tally->missing > 0) return;
-      if (tally->silent.empty()) return done({});
-      done(fail(Errc::unreachable,
-                fmt::format("these nodes did not respond and may still have cached results: {}",
-                            fmt::join(tally->silent, ", "))));
-    });
-  }
+    const std::vector<std::string> silent = silent_nodes(replies);
+    if (silent.empty()) return done({});
+    done(fail(Errc::unreachable,
+              fmt::format("these nodes did not respond and may still have cached results: {}",
+                          fmt::join(silent, ", "))));
+  });
 }
 
 }  // namespace meshmq::admin

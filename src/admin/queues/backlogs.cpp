@@ -77,15 +77,12 @@ Result<json::Value> absent_backlog(Context& context, const BacklogCall& call, bo
   return backlog_view({}, context.name);
 }
 
-Result<json::Value> backlog_result(Context& context, const BacklogCall& call,
-                                   const std::vector<json::Value>& answers) {
+Result<json::Value> backlog_result(Context& context, const BacklogCall& call, const NodeAnswers& all) {
   // Until they are merged after a partition, several nodes can have it.
   const json::Value& longest = *std::ranges::max_element(
-      answers, {}, [](const json::Value& one) { return one.is_object() ? one["count"].integer() : -1; });
-  Result<json::Value> result =
-      longest.is_object()
-          ? longest
-          : absent_backlog(context, call, std::ranges::all_of(answers, &json::Value::is_null));
+      all.answers, {}, [](const json::Value& one) { return one.is_object() ? one["count"].integer() : -1; });
+  const bool all_answered = all.unanswered.empty() && std::ranges::all_of(all.answers, &json::Value::is_null);
+  Result<json::Value> result = longest.is_object() ? longest : absent_backlog(context, call, all_answered);
   if (!result || call.only.empty() || (*result)["count"].integer() != 0) return result;
   if ((*result)["searching"].boolean())
     return fail(Errc::timed_out,
@@ -109,8 +106,8 @@ void ask_backlog(Context& context, const BacklogCall& call, Now now, const Queue
                                        std::string(backlog_kinds[static_cast<std::size_t>(call.kind)]),
                                        call.name, call.action == BacklogAction::peek ? call.limit : call.only,
                                        call.page};
-  survey_queue_nodes(context, words, now, [&context, call, done](const std::vector<json::Value>& answers) {
-    done(backlog_result(context, call, answers));
+  survey_queue_nodes(context, words, now, [&context, call, done](const NodeAnswers& all) {
+    done(backlog_result(context, call, all));
   });
 }
 

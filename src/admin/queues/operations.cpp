@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "admin/queues/survey.hpp"
 #include "admin/queues/views.hpp"
 #include "node/queues/queue_control.hpp"
@@ -32,9 +30,9 @@ void describe_queues(Context& context, const std::vector<broker::QueueDefinition
   if (queues.empty()) return done(json::Value::list());
   std::vector<std::string> words{"stats"};
   if (queues.size() == 1) words.push_back(queues.front().name);
-  survey_queue_nodes(context, words, now, [&context, queues, done](const std::vector<json::Value>& answers) {
+  survey_queue_nodes(context, words, now, [&context, queues, done](const NodeAnswers& all) {
     std::map<std::string, json::Value> stats;
-    for (const json::Value& answer : answers) {
+    for (const json::Value& answer : all.answers) {
       for (const json::Member& member : answer.members()) stats.emplace(member.name(), member.value);
     }
     json::Value views = json::Value::list();
@@ -86,13 +84,11 @@ void create_queue(Context& context, const broker::QueueFields& fields, Now now, 
   if (const auto created = queue_declarations(context).create(fields, now); !created)
     return done(tl::unexpected<Error>(created.error()));
   const std::string& name = fields.at("name");
-  survey_queue_nodes(
-      context, {"await-route", name}, now, [=, &context](const std::vector<json::Value>& answers) {
-        if (std::ranges::all_of(answers, &json::Value::is_object))
-          return show_queue(context, name, now, done);
-        done(fail(Errc::timed_out,
-                  fmt::format("queue '{}' is declared, but not all nodes route messages to it yet", name)));
-      });
+  survey_queue_nodes(context, {"await-route", name}, now, [=, &context](const NodeAnswers& all) {
+    if (all.all_objects()) return show_queue(context, name, now, done);
+    done(fail(Errc::timed_out,
+              fmt::format("queue '{}' is declared, but not all nodes route messages to it yet", name)));
+  });
 }
 
 void update_queue(Context& context, const std::string& name, const broker::QueueFields& fields, Now now,

@@ -1,43 +1,19 @@
 #include "admin/queues/survey.hpp"
 
-#include <algorithm>
-
 #include "admin/queues/backlogs.hpp"
 #include "admin/queues/views.hpp"
-#include "json/json.hpp"
 #include "node/queues/queue_control.hpp"
 
 namespace meshmq::admin {
 
-namespace {
-
-void ask_queue_peer(Context& context, const std::string& node, const std::vector<std::string>& words, Now now,
-                    const std::function<void(const json::Value&)>& take) {
-  RemoteCommand command{{"queues", "local"}, {.json = true}};
-  command.words.insert(command.words.end(), words.begin(), words.end());
-  context.ask_peer(node, command, now, [=, &context](const Result<Answer>& answer) {
-    if (answer && answer->outcome == Outcome::done)
-      return take(json::parse_json(answer->text).value_or(json::Value()));
-    // Version 0.3 reports only all queues together.
-    if (answer && words.size() == 2 && words[0] == "stats")
-      return ask_queue_peer(context, node, {"stats"}, now, take);
-    take(json::Value());
-  });
-}
-
-}  // namespace
-
 void survey_queue_nodes(Context& context, const std::vector<std::string>& words, Now now,
-                        QueueSurveyDone done) {
-  std::vector<std::string> peers = context.control.status().running_nodes;
-  std::erase(peers, context.name);
-  const auto take = [answers = std::make_shared<std::vector<json::Value>>(), count = peers.size() + 1,
-                     done = std::move(done)](const json::Value& answer) {
-    answers->push_back(answer);
-    if (answers->size() == count) done(*answers);
-  };
-  for (const std::string& node : peers) ask_queue_peer(context, node, words, now, take);
-  answer_queue_survey(context, words, now, take);
+                        NodesAnswered done) {
+  Survey survey{{"queues", "local"},
+                [&](const auto& take) { answer_queue_survey(context, words, now, take); }};
+  survey.command.insert(survey.command.end(), words.begin(), words.end());
+  // Version 0.3 reports only all queues together.
+  if (words.size() == 2 && words[0] == "stats") survey.fallback = {"queues", "local", "stats"};
+  survey_nodes(context, survey, now, warning_of_silence(context, std::move(done)));
 }
 
 void ask_queue_worker(Context& context, node::QueueRequest request, Now now,

@@ -4,18 +4,16 @@
 #include <functional>
 #include <span>
 
+#include "admin/context/ask_nodes.hpp"
 #include "admin/context/context.hpp"
 #include "json/value.hpp"
 #include "node/queues/messages.hpp"
 
 namespace meshmq::admin {
 
-/// One value for each running node: an object, null if it lacks the backlog, or else it did not respond.
-using QueueSurveyDone = std::function<void(const std::vector<json::Value>&)>;
-
-/// For the words, see docs/wire/queues-v1.md.
-void survey_queue_nodes(Context& context, const std::vector<std::string>& words, Now now,
-                        QueueSurveyDone done);
+/// For the words, see docs/wire/queues-v1.md. A node answers with an object, with null if it lacks the
+/// backlog, or with false if its worker did not respond.
+void survey_queue_nodes(Context& context, const std::vector<std::string>& words, Now now, NodesAnswered done);
 void ask_queue_worker(Context& context, node::QueueRequest request, Now now,
                       const std::function<void(const json::Value&)>& done);
 

@@ -53,10 +53,10 @@ void ask_blocking(Context& context, const std::string& resource, const node::Blo
                                  resource};
   if (request.client) words.push_back(*request.client);
   if (!request.record.empty()) words.push_back(request.record);
-  ask_all_nodes(context, words, now,
-                [resource, action = request.action, then = std::move(done)](const NodeAnswers& all) {
-                  then(blocking_total(resource, action, all));
-                });
+  survey_rule_nodes(context, words, now,
+                    [resource, action = request.action, then = std::move(done)](const NodeAnswers& all) {
+                      then(blocking_total(resource, action, all));
+                    });
 }
 
 std::optional<node::BlockingRequest> read_blocking_request(std::span<const std::string> words) {

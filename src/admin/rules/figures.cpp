@@ -1,11 +1,9 @@
 #include "admin/rules/figures.hpp"
 
 #include <algorithm>
-#include <memory>
 
 #include "admin/context/parked_keys.hpp"
 #include "admin/rules/blocking.hpp"
-#include "json/json.hpp"
 
 namespace meshmq::admin {
 
@@ -83,28 +81,6 @@ std::uint64_t discard_here(node::Integration& integration, const std::string& id
   return sink == sinks.end() ? 0 : sink->backlog;
 }
 
-struct NodeSurvey {
-  NodesAnswered done;
-  std::size_t missing = 0;
-  NodeAnswers result{};
-
-  void take(const std::string& node, std::optional<json::Value> answer) {
-    if (answer)
-      result.answers.push_back(*std::move(answer));
-    else
-      result.unanswered.push_back(node);
-    if (--missing != 0) return;
-    std::ranges::sort(result.answers, {}, [](const json::Value& one) { return one["node"].text(); });
-    done(result);
-  }
-};
-
-std::optional<json::Value> peer_answer(const Result<Answer>& answer) {
-  if (!answer || answer->outcome != Outcome::done) return std::nullopt;
-  auto value = json::parse_json(answer->text);
-  return value ? std::optional(*std::move(value)) : std::nullopt;
-}
-
 }  // namespace
 
 std::optional<json::Value> answer_locally(Context& context, std::span<const std::string> words, Now now) {
@@ -127,19 +103,14 @@ std::optional<json::Value> answer_locally(Context& context, std::span<const std:
   return answer;
 }
 
-void ask_all_nodes(Context& context, const std::vector<std::string>& words, Now now, NodesAnswered done) {
-  std::vector<std::string> peers = context.control.status().running_nodes;
-  std::erase(peers, context.name);
-  const auto survey =
-      std::make_shared<NodeSurvey>(NodeSurvey{.done = std::move(done), .missing = peers.size() + 1});
-  RemoteCommand command{{"rules", "local"}, {.json = true}};
-  command.words.insert(command.words.end(), words.begin(), words.end());
-  for (const std::string& node : peers) {
-    context.ask_peer(node, command, now, [survey, node](const Result<Answer>& answer) {
-      survey->take(node, peer_answer(answer));
-    });
-  }
-  survey->take(context.name, answer_locally(context, words, now));
+void survey_rule_nodes(Context& context, const std::vector<std::string>& words, Now now, NodesAnswered done) {
+  Survey survey{{"rules", "local"},
+                [&](const auto& take) { take(answer_locally(context, words, now).value_or(json::Value())); }};
+  survey.command.insert(survey.command.end(), words.begin(), words.end());
+  survey_nodes(context, survey, now, [done = std::move(done)](NodeAnswers all) {
+    std::ranges::sort(all.answers, {}, [](const json::Value& one) { return one["node"].text(); });
+    done(all);
+  });
 }
 
 std::int64_t sum_of(std::span<const json::Value> rows, std::string_view name) {

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/context/ask_nodes.hpp"
 #include "admin/context/context.hpp"
 #include "json/value.hpp"
 #include "node/integration/integration.hpp"
@@ -20,24 +21,18 @@ inline node::Integration& integration_of(Context& context) {
   return context.control.integration();
 }
 
-struct NodeAnswers {
-  std::vector<json::Value> answers{};  ///< each has the member `node`
-  std::vector<std::string> unanswered{};
-};
-using NodesAnswered = std::function<void(const NodeAnswers&)>;
-
 /// This node's part of a request (docs/wire/call-v1.md); nothing if the words are none:
 ///  - `figures <RuleId>...`: {node, rules: their counters in that order, sinks}
 ///  - `reset <RuleId>`, `restart <ResourceId>`: {node}
 ///  - `discard <ResourceId>`: {node, discarded}
 ///  - the words of read_blocking_request(): {node, count, records, refusal}
 std::optional<json::Value> answer_locally(Context& context, std::span<const std::string> words, Now now);
-/// The same on all running nodes, as the command `rules local ...`.
-void ask_all_nodes(Context& context, const std::vector<std::string>& words, Now now, NodesAnswered done);
+/// The same on all running nodes, as the command `rules local ...`. The answers are ordered by node.
+void survey_rule_nodes(Context& context, const std::vector<std::string>& words, Now now, NodesAnswered done);
 
 inline void gather_figures(Context& context, std::vector<std::string> rule_ids, Now now, NodesAnswered done) {
   rule_ids.insert(rule_ids.begin(), "figures");
-  ask_all_nodes(context, rule_ids, now, std::move(done));
+  survey_rule_nodes(context, rule_ids, now, std::move(done));
 }
 
 /// The sum of an integer member over a list of objects.

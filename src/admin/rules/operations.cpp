@@ -221,13 +221,13 @@ void delete_resource(Context& context, const std::string& id, bool force, Now no
     });
   }
   if (auto removed = remove_resource(context, id, now); !removed) return done(removed);
-  ask_all_nodes(context, {"drop", id, ""}, now, [](const NodeAnswers&) {});
-  ask_all_nodes(context, {"discard", id}, now, [done](const NodeAnswers&) { done({}); });
+  survey_rule_nodes(context, {"drop", id, ""}, now, [](const NodeAnswers&) {});
+  survey_rule_nodes(context, {"discard", id}, now, [done](const NodeAnswers&) { done({}); });
 }
 
 void discard_backlog(Context& context, const std::string& id, Now now,
                      std::function<void(const Result<std::int64_t>&)> done) {
-  ask_all_nodes(context, {"discard", id}, now, [done = std::move(done)](const NodeAnswers& result) {
+  survey_rule_nodes(context, {"discard", id}, now, [done = std::move(done)](const NodeAnswers& result) {
     if (result.unanswered.empty()) return done(sum_of(result.answers, "discarded"));
     done(
         fail(Errc::unreachable, fmt::format("no answer from {}; the other nodes have discarded their backlog",

@@ -3,15 +3,12 @@
 #include <fmt/format.h>
 
 #include "admin/queues/views.hpp"
-#include "json/json.hpp"
 #include "node/streams/stream_control.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::admin {
 
 namespace {
-
-using StreamAnswers = std::vector<json::Value>;
 
 json::Value stream_stats_view(const broker::StreamStats& stats, std::string_view node) {
   return json::Value::object({{"node", node},
@@ -26,10 +23,10 @@ json::Value stream_stats_view(const broker::StreamStats& stats, std::string_view
 }
 
 json::Value described_stream(Context& context, const broker::StreamDefinition& stream,
-                             const StreamAnswers& stats) {
+                             const NodeAnswers& stats) {
   json::Value view = stream_view(stream);
   view.set("configured", context.control.streams().declarations().is_configured(stream.name));
-  for (const json::Value& of_node : stats) {
+  for (const json::Value& of_node : stats.answers) {
     if (const json::Value* figures = of_node.find(stream.name)) view.set("stats", *figures);
   }
   return view;
@@ -46,23 +43,10 @@ json::Value stream_view(const broker::StreamDefinition& stream) {
 }
 
 void survey_stream_nodes(Context& context, const std::vector<std::string>& words, Now now,
-                         const std::function<void(const StreamAnswers&)>& done) {
-  std::vector<std::string> peers = context.control.status().running_nodes;
-  std::erase(peers, context.name);
-  const auto take = [answers = std::make_shared<StreamAnswers>(), count = peers.size() + 1,
-                     done](const json::Value& answer) {
-    answers->push_back(answer);
-    if (answers->size() == count) done(*answers);
-  };
-  RemoteCommand command{{"streams", "local"}, {.json = true}};
-  command.words.insert(command.words.end(), words.begin(), words.end());
-  for (const std::string& node : peers) {
-    context.ask_peer(node, command, now, [take](const Result<Answer>& answer) {
-      const bool is_done = answer && answer->outcome == Outcome::done;
-      take(is_done ? json::parse_json(answer->text).value_or(json::Value()) : json::Value());
-    });
-  }
-  answer_stream_survey(context, words, take);
+                         NodesAnswered done) {
+  Survey survey{{"streams", "local"}, [&](const auto& take) { answer_stream_survey(context, words, take); }};
+  survey.command.insert(survey.command.end(), words.begin(), words.end());
+  survey_nodes(context, survey, now, warning_of_silence(context, std::move(done)));
 }
 
 bool answer_stream_survey(Context& context, std::span<const std::string> words,
@@ -84,7 +68,7 @@ bool answer_stream_survey(Context& context, std::span<const std::string> words,
 
 void list_streams(Context& context, Now now, const StreamDone& done) {
   if (context.control.streams().catalog().all().empty()) return done(json::Value::list());
-  survey_stream_nodes(context, {"stats"}, now, [&context, done](const StreamAnswers& stats) {
+  survey_stream_nodes(context, {"stats"}, now, [&context, done](const NodeAnswers& stats) {
     json::Value views = json::Value::list();
     for (const auto& [name, stream] : context.control.streams().catalog().all())
       views.push(described_stream(context, stream, stats));
@@ -95,7 +79,7 @@ void list_streams(Context& context, Now now, const StreamDone& done) {
 void show_stream(Context& context, const std::string& name, Now now, const StreamDone& done) {
   const auto stream = context.control.streams().declarations().find(name);
   if (!stream) return done(tl::unexpected<Error>(stream.error()));
-  survey_stream_nodes(context, {"stats"}, now, [&context, stream, done](const StreamAnswers& stats) {
+  survey_stream_nodes(context, {"stats"}, now, [&context, stream, done](const NodeAnswers& stats) {
     done(described_stream(context, *stream, stats));
   });
 }
@@ -104,8 +88,8 @@ void create_stream(Context& context, const broker::QueueFields& fields, Now now,
   if (const auto created = context.control.streams().declarations().create(fields, now); !created)
     return done(tl::unexpected<Error>(created.error()));
   const std::string& name = fields.at("name");
-  survey_stream_nodes(context, {"await-route", name}, now, [=, &context](const StreamAnswers& answers) {
-    if (std::ranges::all_of(answers, &json::Value::is_object)) return show_stream(context, name, now, done);
+  survey_stream_nodes(context, {"await-route", name}, now, [=, &context](const NodeAnswers& answers) {
+    if (answers.all_objects()) return show_stream(context, name, now, done);
     done(fail(Errc::timed_out,
               fmt::format("stream '{}' is declared, but not all nodes route messages to it yet", name)));
   });

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "admin/context/ask_nodes.hpp"
 #include "admin/context/context.hpp"
 #include "broker/contract/streams/stream_catalog.hpp"
 #include "broker/explain.hpp"
@@ -28,9 +29,9 @@ void update_stream(Context& context, const std::string& name, const broker::Queu
 /// Deletes the declaration and the messages of a stream.
 Result<void> delete_stream(Context& context, const std::string& name, Now now);
 
-/// Gets one value from each running node: an object, unless the node has failed.
+/// A node answers with an object, unless the request has failed there.
 void survey_stream_nodes(Context& context, const std::vector<std::string>& words, Now now,
-                         const std::function<void(const std::vector<json::Value>&)>& done);
+                         NodesAnswered done);
 /// This node's answer to `streams local ...`: docs/wire/streams-v1.md. Returns false for an unknown request.
 bool answer_stream_survey(Context& context, std::span<const std::string> words,
                           const std::function<void(const json::Value&)>& done);

@@ -45,10 +45,6 @@ class OperatorWrites final : public ControlPart {
   void start_timer(OperationId operation, Duration duration) {
     timers_.emplace(last_turn_.mono + duration, operation);
   }
-  /// False: it has already expired.
-  bool cancel_timer(OperationId operation) {
-    return std::erase_if(timers_, [&](const auto& timer) { return timer.second == operation; }) != 0;
-  }
   Now last_turn() const { return last_turn_; }
   bool answer_waiting(Now now) override {
     last_turn_ = now;

@@ -1,34 +1,15 @@
 // One question to one node or to all of them.
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "admin/context/ask_nodes.hpp"
 #include "admin/context/listing.hpp"
 #include "rest/server/api_server.hpp"
 
 namespace meshmq::rest {
 
 namespace {
-
-/// What has come so far; the last answer ends it.
-struct Gathering {
-  ApiServer::AllAnswered done;
-  std::vector<std::pair<std::string, Result<Report>>> answers{};
-  std::size_t missing = 0;
-
-  void finish() {
-    Gathered gathered;
-    for (auto& [node, report] : answers) {
-      if (report) {
-        gathered.reports.emplace_back(node, *std::move(report));
-      } else {
-        gathered.unanswered.push_back(node);
-      }
-    }
-    done(std::move(gathered));
-  }
-};
 
 void answer_gathered_rows(ApiServer& api, const Call& call, Gathered gathered) {
   if (const Report* failed = gathered.failure()) return call.fail(failed->code, failed->message);
@@ -85,19 +66,16 @@ void ApiServer::ask(const std::string& node, const Question& question, Now now, 
 }
 
 void ApiServer::ask_all(const Question& question, Now now, AllAnswered done) {
-  std::vector<std::string> nodes = context_.control.status().running_nodes;
+  const auto ask_one = [&](const std::string& node, auto take) { ask(node, question, now, take); };
+  const auto collect = [done = std::move(done)](admin::NodeReplies<Report> replies) {
+    Gathered gathered{{}, admin::silent_nodes(replies)};
+    for (auto& [node, report] : replies) {
+      if (report) gathered.reports.emplace_back(node, *std::move(report));
+    }
+    done(std::move(gathered));
+  };
   // This node's rows first: a page of it costs no other node anything.
-  std::stable_partition(nodes.begin(), nodes.end(), [&](const auto& node) { return node == context_.name; });
-  const auto gathering = std::make_shared<Gathering>(Gathering{.done = std::move(done)});
-  for (const std::string& node : nodes)
-    gathering->answers.emplace_back(node, meshmq::fail(Errc::timed_out, "no response"));
-  gathering->missing = nodes.size();
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    ask(nodes[i], question, now, [gathering, i](Result<Report> report) {
-      gathering->answers[i].second = std::move(report);
-      if (--gathering->missing == 0) gathering->finish();
-    });
-  }
+  admin::ask_nodes<Report>(admin::running_nodes_local_first(context_), ask_one, collect);
 }
 
 void answer_of_node(ApiServer& api, const Call& call, const Question& question, Code silence) {

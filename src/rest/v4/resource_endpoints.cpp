@@ -76,8 +76,8 @@ void update_resource(ApiServer& api, const Call& call) {
 
 void restart_resource(ApiServer& api, const Call& call) {
   if (const rule::Resource* resource = resource_or_refuse(api, call, call.get("id")))
-    admin::ask_all_nodes(api.context(), {"restart", resource->id}, call.now,
-                         [call](const admin::NodeAnswers&) { call.ok(); });
+    admin::survey_rule_nodes(api.context(), {"restart", resource->id}, call.now,
+                             [call](const admin::NodeAnswers&) { call.ok(); });
 }
 
 void delete_resource(ApiServer& api, const Call& call) {

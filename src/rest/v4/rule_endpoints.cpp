@@ -84,8 +84,8 @@ void reset_rule_metrics(ApiServer& api, const Call& call) {
   const std::string id(call.get("id"));
   if (!admin::integration_of(api.context()).catalog().rules.contains(id))
     return call.fail(Code::not_found, "Not Found");
-  admin::ask_all_nodes(api.context(), {"reset", id}, call.now,
-                       [call](const admin::NodeAnswers&) { call.ok(); });
+  admin::survey_rule_nodes(api.context(), {"reset", id}, call.now,
+                           [call](const admin::NodeAnswers&) { call.ok(); });
 }
 
 void list_action_types(ApiServer&, const Call& call) {

@@ -70,8 +70,8 @@ class BridgeCall {
 
   void start() {
     if (const auto stored = find_or_refuse())
-      admin::ask_all_nodes(context_, {"restart", stored->resource}, call_.now,
-                           [call = call_](const admin::NodeAnswers&) { call.ok(); });
+      admin::survey_rule_nodes(context_, {"restart", stored->resource}, call_.now,
+                               [call = call_](const admin::NodeAnswers&) { call.ok(); });
   }
 
   void probe() {

@@ -132,8 +132,8 @@ void get_rule_metrics(ApiServer& api, const Call& call) {
 
 void put_rule_metrics_reset(ApiServer& api, const Call& call) {
   if (const rule::Rule* found = rule_or_refuse(api, call))
-    admin::ask_all_nodes(api.context(), {"reset", found->id}, call.now,
-                         [call](const admin::NodeAnswers&) { call.ok(); });
+    admin::survey_rule_nodes(api.context(), {"reset", found->id}, call.now,
+                             [call](const admin::NodeAnswers&) { call.ok(); });
 }
 
 void post_rule_test(ApiServer& api, const Call& call) {
