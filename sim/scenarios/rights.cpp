@@ -197,7 +197,7 @@ class ChangingRights final : public Scenario {
     work_for(2_s);
     process.with_control([&](node::Control& control, Now now) {
       control.access().add_backend(std::make_unique<Authenticator>());
-      control.reviews().configured({"auth.login.url"}, now);
+      control.reviews().configured({{.member = "login"}}, now);
       gate->update({}, now);
     });
   }

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,8 @@ struct BackendContext {
   std::function<void(node::AuthQuestionId, node::AuthAnswer)> answer;
   Logger log;
   node::DynamicSecurity* dynsec = nullptr;  ///< nullptr: the settings are only checked
+  /// The IDs in the last JWKS. They outlive a backend, so that its successor notices a withdrawn key.
+  std::shared_ptr<std::set<std::string>> key_ids = std::make_shared<std::set<std::string>>();
 };
 
 /// A backend, or nullptr if the settings do not ask for it. An error ends the start of the node.

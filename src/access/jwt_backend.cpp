@@ -33,6 +33,7 @@ class RemoteKeySet {
                std::function<void()> fetched)
       : address_(std::move(address)),
         interval_(context.settings.duration("jwks.refresh_interval")),
+        key_ids_(context.key_ids),
         fetched_(std::move(fetched)),
         client_(context.io, std::move(options)),
         timer_(context.io) {}
@@ -70,10 +71,9 @@ class RemoteKeySet {
     request_ = nullptr;
     const auto found = response.and_then(keys_of);
     if (found) {
-      const auto is_gone = [&](const JwtKey& key) {
-        return std::ranges::count(*found, key.id, &JwtKey::id) == 0;
-      };
-      has_withdrawn_key_ = has_withdrawn_key_ || std::ranges::any_of(keys_, is_gone);
+      const std::set<std::string> former = std::exchange(*key_ids_, {});
+      for (const JwtKey& key : *found) key_ids_->insert(key.id);
+      has_withdrawn_key_ = has_withdrawn_key_ || !std::ranges::includes(*key_ids_, former);
       keys_ = *found;
     }
     error_ = found ? std::string() : "auth.jwt.jwks: " + found.error().message;
@@ -88,6 +88,7 @@ class RemoteKeySet {
 
   const http::Url address_;
   const Duration interval_;
+  const std::shared_ptr<std::set<std::string>> key_ids_;
   const std::function<void()> fetched_;
   http::Client client_;
   boost::asio::steady_timer timer_;

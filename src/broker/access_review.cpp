@@ -95,8 +95,8 @@ bool AccessReview::advance(Budget& budget, Now now) {
 void AccessReview::list_login(const Channel& channel) {
   const Session& session = *channel.session;
   const Config& zone = zone_for(channel);
-  const bool claims_name = !session.username.view().empty() && !zone.bypass_auth &&
-                           std::ranges::count(zone.auth_order, "-mnesia") == 0;
+  const bool claims_name =
+      !session.username.view().empty() && !zone.bypass_auth && !excludes(zone.auth_order, built_in_member);
   if (session.anonymous && !claims_name) return;
   findings_.logins->push_back({session.client_id.str(), session.username.str(), accepting_backend(channel),
                                world_.channels.proof(channel.conn)});
@@ -169,14 +169,13 @@ std::string_view AccessReview::login_denial(const Channel& channel) const {
   if (judged != options_.denied_logins.end() && judged->second.proof == world_.channels.proof(channel.conn))
     return judged->second.why;
   if (const std::string backend = accepting_backend(channel); !backend.empty()) {
-    if (std::ranges::count(zone.auth_order, "-" + backend) > 0)
-      return "the backend that accepted it is no longer used";
+    if (excludes(zone.auth_order, backend)) return "the backend that accepted it is no longer used";
   } else if (session.anonymous) {
     if (!zone.allow_anonymous) return "it is anonymous, and allow_anonymous is false";
     if (zone.refuses_unknown_usernames() && !session.username.view().empty())
       return "its user is unknown, and strict_anonymous is on";
-  } else if (std::ranges::count(zone.auth_order, "-mnesia") >
-             std::ranges::count(channel.zone->auth_order, "-mnesia")) {
+  } else if (excludes(zone.auth_order, built_in_member) &&
+             !excludes(channel.zone->auth_order, built_in_member)) {
     return "the backend that accepted it is no longer used";
   }
   if (!zone.enable_acl) return {};

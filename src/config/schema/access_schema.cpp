@@ -333,9 +333,10 @@ constexpr Key access_table[] = {
      "Timeout for authenticating a client, and for each client response in enhanced authentication",
      node_access<&N::auth_timeout>,
      {1, INT64_MAX}},
-    {"auth_order", Type::text, at_once, "none",
-     "Authentication backends to query first, such as `jwt, mnesia`; `-http` excludes a backend",
-     chain_order<&B::auth_order>},
+    affecting(Affects::logins,
+              {"auth_order", Type::text, at_once, "none",
+               "Authentication backends to query first, such as `jwt, mnesia`; `-http` excludes a backend",
+               chain_order<&B::auth_order>}),
     {"acl_order", Type::text, at_once, "none",
      "ACL backends to query first; `-http` excludes a backend. acl_file is evaluated last, unless "
      "acl_order_strict is on",
@@ -352,9 +353,10 @@ constexpr Key access_table[] = {
      "Maximum number of rules in one ACL list of the built-in database",
      built_in<&Stored::acl_list_rules_max>,
      {1, 100'000}},
-    {"auth.dynsec.enable", Type::boolean, at_once, "false",
-     "Use the clients, groups and roles of mosquitto's dynamic security, and accept its commands on $CONTROL",
-     dynsec_switch},
+    affecting(Affects::logins, {"auth.dynsec.enable", Type::boolean, at_once, "false",
+                                "Use the clients, groups and roles of mosquitto's dynamic security, and "
+                                "accept its commands on $CONTROL",
+                                dynsec_switch}),
     affecting(Affects::nothing, {"auth.dynsec.bootstrap_file", Type::text, restart, "",
                                  "mosquitto's dynamic-security.json, which is loaded once into a cluster "
                                  "without such data; it is never "
@@ -424,8 +426,8 @@ constexpr Key access_table[] = {
     affecting(Affects::nothing, {"zone.*.inherits", Type::text, at_once, "",
                                  "Zone whose settings apply where this zone has none",
                                  [](Target&, const Value&) { /* see merge() */ }}),
-    {"zone.*.auth_order", Type::text, at_once, "", "Overrides auth_order for this zone",
-     chain_order<&B::auth_order>},
+    affecting(Affects::logins, {"zone.*.auth_order", Type::text, at_once, "",
+                                "Overrides auth_order for this zone", chain_order<&B::auth_order>}),
     {"zone.*.acl_order", Type::text, at_once, "", "Overrides acl_order for this zone",
      chain_order<&B::acl_order>},
     {"zone.*.allow_anonymous",

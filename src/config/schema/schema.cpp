@@ -472,18 +472,18 @@ constexpr Key node_table[] = {
 }  // namespace
 
 std::span<const Key> keys() {
-  const auto of_access = [](std::span<const Key> table) {
+  const auto with = [](Affects by_default, std::span<const Key> table) {
     std::vector<Key> rows(table.begin(), table.end());
     for (Key& row : rows) {
-      if (row.affects == Affects::as_table) row.affects = Affects::access;
+      if (row.affects == Affects::as_table) row.affects = by_default;
     }
     return rows;
   };
-  static const ExpandedTable<Key> all({node_table, module_keys(), rule_keys(), bridge_keys(),
-                                       of_access(hook_keys()), queue_keys(), monitoring_keys(),
-                                       observation_keys(), management_keys(), discovery_keys(), zone_keys(),
-                                       of_access(access_keys()), of_access(backend_keys()),
-                                       of_access(database_keys()), listener_keys(), websocket_keys()});
+  static const ExpandedTable<Key> all(
+      {node_table, module_keys(), rule_keys(), bridge_keys(), with(Affects::logins, hook_keys()),
+       queue_keys(), monitoring_keys(), observation_keys(), management_keys(), discovery_keys(), zone_keys(),
+       with(Affects::access, access_keys()), with(Affects::logins, backend_keys()),
+       with(Affects::logins, database_keys()), listener_keys(), websocket_keys()});
   return all.keys();
 }
 

@@ -42,12 +42,14 @@ enum class Secrecy : std::uint8_t {
   of_param,   ///< the key ends in `**`, and the rule::Param named there decides
 };
 
-/// Whether a key is part of the access policy. Logins wait while such a key changes, clients are reviewed
-/// afterwards, and a node that cannot apply it refuses clients.
+/// What a change of the key means for clients. While a key of the access policy changes, logins wait. Clients
+/// are reviewed afterwards, and a node that cannot apply the key refuses clients.
 enum class Affects : std::uint8_t {
-  as_table,  ///< access in the tables of access, backends and hook servers; nothing in the others
-  access,
+  as_table,  ///< logins for backends and hook servers, access for the other access keys, or else nothing
   nothing,
+  access,  ///< the key is part of the access policy
+  logins,  ///< it can also change the result of a login, so connected clients are authenticated again
+  tokens,  ///< it also invalidates the tokens that the backend has accepted
 };
 
 /// A key that this version acts on. `*` in `key` stands for one level, a name that the user chooses; in the
@@ -63,6 +65,9 @@ struct Key {
   std::string_view words = {};  ///< for Type::word
   Secrecy secrecy = Secrecy::none;
   Affects affects = Affects::as_table;
+
+  bool affects_logins() const { return affects == Affects::logins || affects == Affects::tokens; }
+  bool affects_access() const { return affects == Affects::access || affects_logins(); }
 };
 
 /// Marks a row of a table.
@@ -74,6 +79,11 @@ constexpr Key secret_key(Key key, Secrecy secrecy = Secrecy::secret) {
 constexpr Key affecting(Affects affects, Key key) {
   key.affects = affects;
   return key;
+}
+
+/// Marks a key of a backend or hook server that cannot change the result of a login.
+constexpr Key keeping_logins(Key key) {
+  return affecting(Affects::access, key);
 }
 
 /// A key of EMQ X 4.3 without effect here. A value that matches MeshMQ's behaviour is accepted silently. One

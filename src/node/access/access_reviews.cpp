@@ -17,16 +17,9 @@ constexpr int review_rest_factor = 20;
 
 }  // namespace
 
-void AccessReviews::configured(const std::set<std::string>& changed, Now now) {
+void AccessReviews::configured(const std::vector<LoginChange>& changes, Now now) {
+  if (judge_.configured(changes) && is_configured_) logins_changed_at_ = now.mono;
   is_configured_ = true;
-  judge_.configured(changed);
-  const auto changes_chain = [&](const std::string& key) {
-    return key.ends_with("auth_order") || key.starts_with("exhook.server.") ||
-           std::ranges::any_of(judge_.authenticators(), [&](const std::string& name) {
-             return key.starts_with("auth." + name + ".");
-           });
-  };
-  if (std::ranges::any_of(changed, changes_chain)) logins_changed_at_ = now.mono;
 }
 
 void AccessReviews::follow_backend_keys(Now now) {

@@ -3,7 +3,7 @@
 
 #include <deque>
 #include <functional>
-#include <set>
+#include <vector>
 
 #include "base/jobs.hpp"
 #include "broker/access_findings.hpp"
@@ -26,9 +26,8 @@ class AccessReviews final : public ControlPart {
   /// Sets `listeners` and `tls_denial`.
   std::function<void(broker::ReviewOptions&)> describe_listeners = [](broker::ReviewOptions&) {};
 
-  /// Call it whenever the chain has been configured; automatic reviews begin with the first call. `changed`
-  /// are the keys with new values.
-  void configured(const std::set<std::string>& changed, Now now);
+  /// Call it whenever the chain has been configured; automatic reviews begin with the first call.
+  void configured(const std::vector<LoginChange>& changes, Now now);
   /// The caller sets the options up to `scope`.
   void request(broker::ReviewOptions options, Done done, Now now);
   /// What the last review has found and left in place; empty if nothing.

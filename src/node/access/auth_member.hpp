@@ -8,14 +8,13 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/contract/ports/admission.hpp"
 #include "node/access/backend_gate.hpp"
 
 namespace meshmq::node {
 
-/// EMQ X's name for the built-in users and stored ACL rules.
-inline constexpr std::string_view built_in_member = "mnesia";
-/// All hook servers together.
-inline constexpr std::string_view hook_member = "exhook";
+using broker::built_in_member;
+using broker::hook_member;
 
 /// auth.<backend>.on_error
 enum class OnError : std::uint8_t { deny, ignore };

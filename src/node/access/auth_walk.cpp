@@ -56,14 +56,14 @@ std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::ve
   const auto place = [&](const std::string& name) { return std::find(order.begin(), order.end(), name); };
   std::vector<AuthMember*> chosen;
   for (AuthMember& member : members) {
-    if (place("-" + member.name) == order.end()) chosen.push_back(&member);
+    if (!broker::excludes(order, member.name)) chosen.push_back(&member);
   }
   std::ranges::stable_sort(chosen, {}, [&](const AuthMember* member) { return place(member->name); });
   return chosen;
 }
 
 bool lacks_built_in(const std::vector<std::string>& order) {
-  return std::ranges::count(order, "-mnesia") > 0;
+  return broker::excludes(order, built_in_member);
 }
 
 bool is_after_file(const std::vector<std::string>& order, std::string_view member) {

@@ -25,16 +25,21 @@ LoginJudge::LoginJudge(const Config& config, const AccessTables& tables, AuthCha
   chain.set_proofs(std::bind_front(&LoginJudge::proof_for, this));
 }
 
-void LoginJudge::configured(const std::set<std::string>& changed) {
+bool LoginJudge::configured(const std::vector<LoginChange>& changes) {
   const std::set<std::string> former = std::exchange(authenticators_, {});
   for (const AuthMember& member : chain_.members()) {
     if (member.is_asked(AuthQuestion::About::connect)) authenticators_.insert(member.name);
   }
   for (const std::string& name : former) {
-    if (!authenticators_.contains(name) || changed.contains("auth." + name + ".secret") ||
-        changed.contains("auth." + name + ".pubkey"))
+    if (!authenticators_.contains(name) || std::ranges::count(changes, LoginChange{name, true}) != 0)
       ++key_epochs_[name];
   }
+  // Any of its keys can add a backend. Hook servers join the chain only after the call that announces them.
+  const auto is_new = [&](const std::string& name) { return name != hook_member && !former.contains(name); };
+  const auto applies = [&](const LoginChange& one) {
+    return !one.member || authenticators_.contains(*one.member);
+  };
+  return std::ranges::any_of(authenticators_, is_new) || std::ranges::any_of(changes, applies);
 }
 
 broker::LoginProof LoginJudge::proof_of(const sasl::ScramVerifier& verifier) {

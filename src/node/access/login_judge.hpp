@@ -6,10 +6,12 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "broker/access_findings.hpp"
 #include "node/access/access_tables.hpp"
 #include "node/access/auth_chain.hpp"
+#include "node/contract/login_change.hpp"
 
 namespace meshmq::node {
 
@@ -22,10 +24,8 @@ class LoginJudge {
  public:
   LoginJudge(const Config& config, const AccessTables& tables, AuthChain& chain);
 
-  /// The chain has been configured, and `changed` are the keys with new values.
-  void configured(const std::set<std::string>& changed);
-  /// The members of the chain that authenticate, as of configured().
-  const std::set<std::string>& authenticators() const { return authenticators_; }
+  /// Call it whenever the chain has been configured. True: backends must check earlier logins again.
+  bool configured(const std::vector<LoginChange>& changes);
   /// Why the login would be refused now, as a literal; empty if it would not, or only a backend can tell.
   std::string_view denial(const broker::Login& login) const;
 
@@ -40,7 +40,7 @@ class LoginJudge {
   const Config& config_;
   const AccessTables& tables_;
   AuthChain& chain_;
-  std::set<std::string> authenticators_;
+  std::set<std::string> authenticators_;             ///< as of configured()
   std::map<std::string, std::uint32_t> key_epochs_;  ///< counts the removals and new keys of a backend
 };
 

@@ -22,8 +22,8 @@ bool is_revoked(const AccessRevoked& whom, const broker::ConnectedClient& client
 bool is_checked_in(const broker::Config& zone, mqtt::ReasonCode reason) {
   if (reason == mqtt::ReasonCode::banned) return zone.enable_ban;
   if (reason != mqtt::ReasonCode::administrative_action) return !zone.bypass_auth;
-  return (zone.enable_acl && std::ranges::count(zone.acl_order, "-dynsec") == 0) ||
-         (!zone.bypass_auth && std::ranges::count(zone.auth_order, "-dynsec") == 0);
+  return (zone.enable_acl && !broker::excludes(zone.acl_order, broker::dynsec_member)) ||
+         (!zone.bypass_auth && !broker::excludes(zone.auth_order, broker::dynsec_member));
 }
 
 }  // namespace

@@ -216,6 +216,13 @@ Result<std::string> ChainChanges::rewrite(const std::string& backend, const json
     for (const auto& [key, value] : keys->stated) keys_.set(key, value);
     return backend;
   }
+  // A successor would end the logins that this backend has accepted, which a timeout or pool size must not.
+  KeyValues changed = keys->stated;
+  std::erase_if(changed, [&](const auto& one) { return !differs(backend, one.first, one.second); });
+  if (authenticates() && std::ranges::all_of(changed, is_limit_key, &KeyValues::value_type::first)) {
+    for (const auto& [key, value] : changed) keys_.set(key, value);
+    return backend;
+  }
   // Its other users, or the file that defines it, keep it as it is.
   auto successor = write_new(wanted, backend);
   if (!successor) return successor;

@@ -20,7 +20,7 @@ void with_built_in_users(ApiServer& api, const Call& call) {
   if (call.get("id") != "password_based:built_in_database")
     return call.refuse(404, "NOT_FOUND", "only password_based:built_in_database has users");
   const bool is_used = api.context().control.access().config().broker.in_any_zone(
-      [](const broker::Config& zone) { return std::ranges::count(zone.auth_order, "-mnesia") == 0; });
+      [](const broker::Config& zone) { return !node::lacks_built_in(zone.auth_order); });
   if (!is_used)
     return call.refuse(404, "NOT_FOUND", "the built-in database is not an authenticator: see auth_order");
   Handler(api, call);

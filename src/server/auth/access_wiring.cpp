@@ -71,6 +71,7 @@ void AccessWiring::reconfigure(const RuntimeConfig::Applied& applied) {
     if (key.find("acl_order") != std::string::npos || key == "acl_strict_patterns")
       gate_.acl_sources_changed();
   }
+  login_changes_.insert(login_changes_.end(), applied.logins.begin(), applied.logins.end());
   parts_.shell.event([&](node::Control& control) {
     if (!changed_.empty()) gate_.begin_change(net::read_clock());
     control.reconfigure(applied.config.node);
@@ -89,7 +90,7 @@ Result<void> AccessWiring::apply_changed() {
     const bool is_shared = std::ranges::count(config.listeners, listener.port, &config::Listener::port) != 1;
     listener_of_port_[listener.port] = is_shared ? "" : listener_id(listener);
   }
-  reviews_.configured(changed_, net::read_clock());
+  reviews_.configured(std::exchange(login_changes_, {}), net::read_clock());
   if (std::ranges::none_of(changed_, [](const std::string& key) { return key.starts_with("exhook."); }))
     return {};
   await_orders(parts_.workers);

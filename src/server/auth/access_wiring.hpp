@@ -66,9 +66,10 @@ class AccessWiring final : public admin::AccessControl {
   admin::dynsec::CommandQueue dynsec_commands_{parts_.context, parts_.log};
   node::AccessReviews& reviews_ = parts_.context.control.reviews();
   node::LoginGate gate_{access_};
-  std::set<std::string> arrived_;  ///< keys of the cluster's table that are not taken yet
-  std::set<std::string> changed_;  ///< keys that the backends, hook servers or ACL file lack
-  std::string failure_;            ///< why they do
+  std::set<std::string> arrived_;                 ///< keys of the cluster's table that are not taken yet
+  std::set<std::string> changed_;                 ///< keys that the backends, hook servers or ACL file lack
+  std::string failure_;                           ///< why they do
+  std::vector<node::LoginChange> login_changes_;  ///< caused by `changed_`
   TimePoint retry_at_{};
   /// A connection knows only the port on which it came, so former ports stay. Empty: listeners share it.
   std::map<std::uint16_t, std::string> listener_of_port_;

@@ -40,7 +40,10 @@ Result<bool> AuthBackends::configure(const config::Config& config, const std::se
       continue;
     }
     const access::BackendSettings settings(config.access, slot.name);
-    auto backend = slot.make({io_, settings, std::bind_front(&AuthBackends::answer, this), log_, &dynsec_});
+    access::BackendContext context{io_, settings, std::bind_front(&AuthBackends::answer, this), log_,
+                                   &dynsec_};
+    context.key_ids = key_ids_.try_emplace(slot.name, context.key_ids).first->second;
+    auto backend = slot.make(context);
     if (!backend) return tl::unexpected<Error>(std::move(backend.error()));
     const auto on_error = settings.text("on_error") == "ignore" ? node::OnError::ignore : node::OnError::deny;
     if (*backend) made.emplace_back(std::move(*backend), on_error);

@@ -35,6 +35,7 @@ class AuthBackends {
   node::DynamicSecurity& dynsec_;
   const Logger log_;
   std::vector<std::string> names_;  ///< in the default order, without the hook servers
+  std::map<std::string, std::shared_ptr<std::set<std::string>>> key_ids_;  ///< see BackendContext
 };
 
 }  // namespace meshmq::server

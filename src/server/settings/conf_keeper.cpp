@@ -8,6 +8,7 @@
 
 #include "admin/context/switchable_group.hpp"
 #include "base/printable.hpp"
+#include "config/login_changes.hpp"
 #include "config/schema/effect.hpp"
 #include "config/schema/schema.hpp"
 #include "config/schema/secrecy.hpp"
@@ -108,7 +109,7 @@ config::Values take_implied_keys(config::Values& values) {
 }  // namespace
 
 bool is_access_key(std::string_view key) {
-  if (const config::Key* row = config::find_key(key)) return row->affects == config::Affects::access;
+  if (const config::Key* row = config::find_key(key)) return row->affects_access();
   // A later version has set it. Only its name tells whether serving clients without it could be unsafe.
   constexpr std::string_view of_zones[] = {"acl",        "auth",       "anonymous",
                                            "mountpoint", "enable_ban", "use_username_as_clientid"};
@@ -566,12 +567,12 @@ void RuntimeConfig::put_in_effect(Plan plan) {
   layers_ = std::move(plan.layers);
   desired_ = std::move(plan.desired);
   staged_ = std::move(plan.staged);
-  running_ = std::move(plan.effective.merged);
+  const config::Merged before = std::exchange(running_, std::move(plan.effective.merged));
   warnings_ = std::move(plan.warnings);
   if (plan.hot.empty()) return;
   zone_numbers_.renumber(plan.effective.config);
   const config::Config former = std::exchange(current_, std::move(plan.effective.config));
-  apply_({current_, plan.hot, former});
+  apply_({current_, plan.hot, former, config::login_changes(plan.hot, before, running_)});
 }
 
 }  // namespace meshmq::server

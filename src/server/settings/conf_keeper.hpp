@@ -13,6 +13,7 @@
 #include "admin/context/configuration.hpp"
 #include "base/log.hpp"
 #include "config/load.hpp"
+#include "node/contract/login_change.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/settings/staged_groups.hpp"
 #include "server/settings/zone_numbers.hpp"
@@ -41,6 +42,7 @@ class RuntimeConfig final : public admin::Configuration {
     const config::Config& config;
     const std::set<std::string>& keys;  ///< that have other values
     const config::Config& former;
+    std::vector<node::LoginChange> logins{};
   };
   /// Gives the node another configuration, which differs only in what may change while it runs.
   using Apply = std::function<void(const Applied&)>;

@@ -1,6 +1,7 @@
 #pragma once
 // Authentication requests to the control thread, and their results.
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -95,6 +96,15 @@ struct Forgetting {
 
 /// The name of dynamic security in the chain.
 inline constexpr std::string_view dynsec_member = "dynsec";
+/// EMQ X's name for the built-in users and stored ACL rules.
+inline constexpr std::string_view built_in_member = "mnesia";
+/// All hook servers together.
+inline constexpr std::string_view hook_member = "exhook";
+
+/// Whether an auth_order or acl_order leaves out this member of the chain.
+inline bool excludes(const std::vector<std::string>& order, std::string_view member) {
+  return std::find(order.begin(), order.end(), std::string("-").append(member)) != order.end();
+}
 
 /// An authorized PUBLISH to topic::command_topic.
 struct SecurityCommands {
