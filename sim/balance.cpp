@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "node/contract/evacuation_control.hpp"
+
 namespace meshmq::sim {
 
 namespace {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/clients.hpp"
+#include "node/route_listing.hpp"
 #include "sim/simulation.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"

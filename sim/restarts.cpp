@@ -6,6 +6,9 @@
 #include <charconv>
 #include <cstdio>
 
+#include "node/contract/evacuation_control.hpp"
+#include "node/retained_and_delayed.hpp"
+
 namespace meshmq::sim {
 
 namespace {

@@ -6,6 +6,7 @@
 
 #include "broker/broker.hpp"
 #include "broker/journal/journal_rows.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "sim/combined/combined.hpp"
 
 namespace meshmq::sim {

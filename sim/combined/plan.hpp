@@ -9,6 +9,7 @@
 
 #include "base/random.hpp"
 #include "mqtt/message.hpp"
+#include "mqtt/packet.hpp"
 #include "node/contract/config.hpp"
 
 namespace meshmq::sim {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "node/contract/submissions.hpp"
 #include "sim/combined/combined.hpp"
 #include "sim/combined/hook_servers.hpp"
 #include "sim/combined/queues.hpp"

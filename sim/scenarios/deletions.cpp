@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/access/access_admin.hpp"
+#include "node/retained_and_delayed.hpp"
+
 namespace meshmq::sim {
 
 namespace {

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "node/access/access_admin.hpp"
+#include "node/retained_and_delayed.hpp"
+
 namespace meshmq::sim {
 
 namespace {

@@ -37,4 +37,29 @@ std::string Json::number(double value) {
   return std::isfinite(value) ? fmt::format("{}", value) : "null";
 }
 
+Json Json::array(const std::vector<Json>& items) {
+  Json result;
+  result.text_ = "[";
+  for (const Json& item : items) result.append(item.text_);
+  result.text_ += ']';
+  return result;
+}
+
+Json Json::strings(const std::vector<std::string>& items) {
+  return array(items, [](const std::string& item) { return Json(item); });
+}
+
+Json Json::object(const std::vector<std::pair<std::string, Json>>& members) {
+  Json result;
+  result.text_ = "{";
+  for (const auto& [name, value] : members) result.append(quote(name) + ":" + value.text_);
+  result.text_ += '}';
+  return result;
+}
+
+void Json::append(std::string_view item) {
+  if (text_.size() > 1) text_ += ',';
+  text_ += item;
+}
+
 }  // namespace meshmq

@@ -23,29 +23,15 @@ class Json {
   /// A number that JSON cannot represent becomes null.
   Json(std::floating_point auto value) : text_(number(value)) {}
 
-  static Json array(const std::vector<Json>& items) {
-    Json result;
-    result.text_ = "[";
-    for (const Json& item : items) result.append(item.text_);
-    result.text_ += ']';
-    return result;
-  }
+  static Json array(const std::vector<Json>& items);
   template <class Items, class Convert>
   static Json array(const Items& items, Convert&& convert) {
     std::vector<Json> converted;
     for (const auto& item : items) converted.push_back(convert(item));
     return array(converted);
   }
-  static Json strings(const std::vector<std::string>& items) {
-    return array(items, [](const std::string& item) { return Json(item); });
-  }
-  static Json object(const std::vector<std::pair<std::string, Json>>& members) {
-    Json result;
-    result.text_ = "{";
-    for (const auto& [name, value] : members) result.append(quote(name) + ":" + value.text_);
-    result.text_ += '}';
-    return result;
-  }
+  static Json strings(const std::vector<std::string>& items);
+  static Json object(const std::vector<std::pair<std::string, Json>>& members);
 
   /// Text that is JSON already.
   static Json raw(std::string text) {
@@ -59,10 +45,7 @@ class Json {
  private:
   static std::string quote(std::string_view value);
   static std::string number(double value);
-  void append(std::string_view item) {
-    if (text_.size() > 1) text_ += ',';
-    text_ += item;
-  }
+  void append(std::string_view item);
 
   std::string text_;
 };

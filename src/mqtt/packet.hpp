@@ -131,13 +131,6 @@ struct Ack {
   UserProperties user_properties{};
 };
 
-/// [MQTT5 3.8.3.1] How messages shall be handled that were retained before.
-enum class RetainHandling : std::uint8_t {
-  send = 0,         ///< at every SUBSCRIBE
-  send_if_new = 1,  ///< only if the subscription did not exist
-  do_not_send = 2,
-};
-
 /// One entry of a SUBSCRIBE. Options other than the QoS are MQTT 5.
 struct Subscription {
   /// Well-formed UTF-8 without NUL. The position of wildcards and `$share`, and emptiness, are not checked

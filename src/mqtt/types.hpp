@@ -20,4 +20,11 @@ inline QoS max_qos(QoS a, QoS b) {
 /// [MQTT5 2.2.1] Never 0 on the wire; 0 here means "no packet id".
 using PacketId = std::uint16_t;
 
+/// [MQTT5 3.8.3.1] How messages shall be handled that were retained before.
+enum class RetainHandling : std::uint8_t {
+  send = 0,         ///< at every SUBSCRIBE
+  send_if_new = 1,  ///< only if the subscription did not exist
+  do_not_send = 2,
+};
+
 }  // namespace meshmq::mqtt

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/random.hpp"
+#include "node/retained/retained_store.hpp"
 #include "node/testing/control_harness.hpp"
 #include "topic/filter.hpp"
 

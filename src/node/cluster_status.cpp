@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/cluster.hpp"
+
 namespace meshmq::node {
 
 std::string text_of(const std::vector<ClockDifference>& clocks) {

@@ -5,7 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "cluster/cluster.hpp"
+#include "cluster/contract/link_error.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/contract/recovery_task.hpp"
 
 namespace meshmq::node {

@@ -137,6 +137,9 @@ void Control::query(OperationId operation, Query query, Now now) {
   }
   parts_->ports.query_done(operation, {QueryReply{.query = {}, .worker = {}, .done = true}});
 }
+void Control::retain(mqtt::MessagePtr message, Now now) {
+  handle(RetainRequest{.message = std::move(message)}, now);
+}
 std::string Control::session_holder(std::string_view client_id) const {
   return parts_->sessions.moves().holder(client_id);
 }
@@ -208,6 +211,12 @@ ClusterStatus Control::status() const {
   ClusterStatus found = cluster_status(parts_->config.name, parts_->cluster);
   found.recovery = parts_->recovery.tasks();
   return found;
+}
+bool Control::alone() const {
+  return parts_->cluster.membership().alone();
+}
+bool Control::is_late(const std::string& member) const {
+  return parts_->cluster.replicator().is_late(member);
 }
 cluster::DiscoveryStatus Control::discovery() const {
   return parts_->discovery.status();

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,14 +11,17 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/result.hpp"
 #include "base/time.hpp"
 #include "cluster/contract/heal_record.hpp"
-#include "cluster/discovery/discovery.hpp"
-#include "cluster/routing/routes.hpp"
+#include "cluster/discovery/discovery_sources.hpp"
+#include "mqtt/message.hpp"
 #include "node/cluster_status.hpp"
 #include "node/contract/config.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/contract/memory_reading.hpp"
-#include "node/contract/ports.hpp"
+#include "node/contract/queries.hpp"
+#include "node/contract/store.hpp"
 #include "node/control_stats.hpp"
 #include "node/managed_parts.hpp"
 
@@ -51,7 +55,7 @@ class Control {
   void link_up(const std::string& node, Now now);
   void link_frame(const std::string& node, std::string_view frame, Now now);
   /// The link is gone, or a dial failed. `detail` is for the log.
-  void link_down(const std::string& node, LinkError error, std::string_view detail, Now now);
+  void link_down(const std::string& node, cluster::LinkError error, std::string_view detail, Now now);
   /// A worker has opened a forwarding link to `node`, or has failed to.
   void forward_called(const std::string& node, const std::optional<cluster::LinkFailure>& failure, Now now);
   /// A worker of `node` has opened a forwarding link to this node.
@@ -82,6 +86,8 @@ class Control {
   void verify(OperationId operation, Now now);
   /// Assigns the query's id.
   void query(OperationId operation, Query query, Now now);
+  /// Stores a retained message without publishing it.
+  void retain(mqtt::MessagePtr message, Now now);
   /// The other running node that has this client's session; empty: none.
   std::string session_holder(std::string_view client_id) const;
   /// The discovery provider has answered.
@@ -115,7 +121,7 @@ class Control {
   PeerCalls& calls() { return managed_.calls; }
   DynamicSecurity& dynsec() { return managed_.dynsec; }
   AccessReviews& reviews() { return managed_.reviews; }
-  Evacuation& evacuation() { return managed_.evacuation; }
+  EvacuationControl& evacuation() { return managed_.evacuation; }
   Integration& integration() { return managed_.integration; }
   QueueControl& queues() { return managed_.queues; }
   StreamControl& streams() { return managed_.streams; }
@@ -132,6 +138,10 @@ class Control {
 
   // --- inspection
   ClusterStatus status() const;
+  /// The cluster has no other member, running or not.
+  bool alone() const;
+  /// That member has not acknowledged this node's rows in time.
+  bool is_late(const std::string& member) const;
   cluster::DiscoveryStatus discovery() const;
   /// Oldest first.
   const std::deque<cluster::HealRecord>& heal_log() const;

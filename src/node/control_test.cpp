@@ -2,8 +2,13 @@
 
 #include <gtest/gtest.h>
 
+#include "node/access/access_admin.hpp"
+#include "node/retained_and_delayed.hpp"
+#include "node/route_listing.hpp"
 #include "node/tables/disk_watch.hpp"
 #include "node/tables/lww_rows.hpp"
+#include "node/tables/operator_writes.hpp"
+#include "node/tables/shared_settings.hpp"
 #include "node/testing/control_harness.hpp"
 
 namespace meshmq::node {

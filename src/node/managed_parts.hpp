@@ -1,31 +1,33 @@
 #pragma once
-// The parts of the control thread that operators, the API and the shell query and change.
+// The parts of the control thread that operators, the API and the shell query and change. A caller includes
+// the headers of the parts that it uses.
 
-#include "node/access/access_admin.hpp"
-#include "node/calls/peer_calls.hpp"
-#include "node/contract/alarms.hpp"
 #include "node/contract/jobs.hpp"
-#include "node/profiles.hpp"
-#include "node/retained_and_delayed.hpp"
-#include "node/route_listing.hpp"
-#include "node/sessions/departure/evacuation.hpp"
-#include "node/tables/operator_writes.hpp"
-#include "node/tables/shared_settings.hpp"
-#include "node/watches/watches.hpp"
 
 namespace meshmq::node {
 
+class AccessAdmin;
 class AccessReviews;
+class Alarms;
 class DynamicSecurity;
+class EvacuationControl;
 class Integration;
+class OperatorWrites;
+class PeerCalls;
+class Profiles;
 class QueueControl;
+class RetainedAndDelayed;
+class RouteListing;
+class SharedSettings;
 class StreamControl;
+class Submissions;
+class Watches;
 
 struct ManagedParts {
   AccessAdmin& access;
   Alarms& alarms;
   PeerCalls& calls;
-  Evacuation& evacuation;
+  EvacuationControl& evacuation;
   const RouteListing& listing;
   RetainedAndDelayed& messages;
   OperatorWrites& operator_writes;

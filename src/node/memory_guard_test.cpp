@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "node/retained_and_delayed.hpp"
 #include "node/testing/control_harness.hpp"
 
 namespace meshmq::node {

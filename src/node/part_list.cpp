@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "base/assert.hpp"
+#include "node/contract/peer_frames.hpp"
 
 namespace meshmq::node {
 

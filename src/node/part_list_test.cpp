@@ -6,6 +6,8 @@
 #include <deque>
 #include <string>
 
+#include "node/contract/peer_frames.hpp"
+
 namespace meshmq::node {
 namespace {
 

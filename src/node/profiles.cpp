@@ -8,6 +8,8 @@
 #include <variant>
 
 #include "base/bytes.hpp"
+#include "cluster/cluster.hpp"
+#include "node/sessions/directory/session_directory.hpp"
 
 namespace meshmq::node {
 

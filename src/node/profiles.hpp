@@ -9,13 +9,14 @@
 #include <vector>
 
 #include "base/time.hpp"
-#include "cluster/cluster.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
-#include "node/sessions/directory/session_directory.hpp"
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
+
+class SessionDirectory;
 
 /// By key, the hash of each setting that should be the same on all nodes and is not at its default.
 /// `any_value` exempts a key on both sides.

@@ -6,7 +6,9 @@
 
 #include "base/coverage_marks.hpp"
 #include "node/cluster_status.hpp"
+#include "node/memory_guard.hpp"
 #include "node/tables/deferred_message.hpp"
+#include "node/tables/shared_writer.hpp"
 #include "node/wills/wills.hpp"
 
 namespace meshmq::node {

@@ -10,25 +10,26 @@
 
 #include "base/log.hpp"
 #include "base/time.hpp"
-#include "cluster/cluster.hpp"
+#include "broker/contract/messages/publish_refusal.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
-#include "node/contract/messages.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/contract/peer_gate.hpp"
-#include "node/contract/ports.hpp"
-#include "node/contract/silence_judge.hpp"
-#include "node/contract/submissions.hpp"
-#include "node/memory_guard.hpp"
 #include "node/retained/delayed.hpp"
 #include "node/retained/publisher_pace.hpp"
 #include "node/retained/retained_store.hpp"
 #include "node/retained/retained_writer.hpp"
 #include "node/tables/disk_gate.hpp"
-#include "node/tables/shared_writer.hpp"
+#include "node/tables/shared_tables.hpp"
 
 namespace meshmq::node {
 
+class MemoryGuard;
+class SilenceJudge;
+class Submissions;
 class Wills;
+struct DelayRequest;
+struct RetainRequest;
 
 /// Workers submit the messages. A publisher is acknowledged when its delayed message is on the disk and on
 /// all peers, or its retained message is on the disk. Thread rule: one owner.

@@ -8,6 +8,7 @@
 
 #include "base/hash.hpp"
 #include "broker/contract/queues/lane_name.hpp"
+#include "cluster/cluster.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 

@@ -2,14 +2,19 @@
 // The route table as operators see it: filters and the names of live nodes.
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/jobs.hpp"
-#include "cluster/cluster.hpp"
-#include "cluster/routing/routes.hpp"
+#include "cluster/routing/slot.hpp"
 #include "node/contract/config.hpp"
+#include "node/contract/fwd.hpp"
+
+namespace meshmq::cluster {
+struct RouteRow;
+}
 
 namespace meshmq::node {
 

@@ -1,6 +1,7 @@
 // A node never takes its own fault for the failure of a peer.
 
 #include "node/contract/silence_judge.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "node/testing/control_harness.hpp"
 
 namespace meshmq::node {

@@ -123,8 +123,7 @@ Preview preview_values(Context& context, const ConfigValues& values) {
 
 Preview preview_reload(Context& context) {
   for (const std::string& warning : context.configuration->acl_warnings()) context.effect()->warn(warning);
-  if (!context.control.access().cluster_view().membership().alone())
-    context.effect()->warn("`acl reload` reads the file on this node only");
+  if (!context.control.alone()) context.effect()->warn("`acl reload` reads the file on this node only");
   return context.access->preview_of({});
 }
 

@@ -9,11 +9,12 @@
 
 #include "admin/commands/secret_arguments.hpp"
 #include "admin/context/answer.hpp"
-#include "admin/context/context.hpp"
 #include "admin/context/formats.hpp"
 #include "base/time.hpp"
 
 namespace meshmq::admin {
+
+class Context;
 
 /// One command: its name, and its forms.
 struct CommandUsage {

@@ -4,6 +4,7 @@
 #include "admin/commands/listing.hpp"
 #include "admin/context/row.hpp"
 #include "admin/operations/messages.hpp"
+#include "node/retained_and_delayed.hpp"
 
 namespace meshmq::admin {
 

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "admin/commands/command.hpp"
+#include "node/contract/evacuation_control.hpp"
 
 namespace meshmq::admin {
 
@@ -71,7 +72,7 @@ bool start(Context& context, const Call& call, Shedding what) {
     if (call.words[2] != "--rate" || call.words.size() > 4) return false;
     return call.reject_argument("--rate must be a number of clients per second, from 1 to 4294967295");
   }
-  node::Evacuation& evacuation = context.control.evacuation();
+  node::EvacuationControl& evacuation = context.control.evacuation();
   const bool all = what == Shedding::evacuation;
   const auto begun = all ? evacuation.evacuate(*rate, call.now) : evacuation.rebalance(*rate, call.now);
   if (!begun) {

@@ -8,6 +8,7 @@
 #include "admin/context/row.hpp"
 #include "admin/operations/messages.hpp"
 #include "mqtt/message.hpp"
+#include "node/retained_and_delayed.hpp"
 
 namespace meshmq::admin {
 

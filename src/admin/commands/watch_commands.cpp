@@ -5,6 +5,7 @@
 #include "admin/commands/command.hpp"
 #include "admin/commands/watches.hpp"
 #include "admin/context/row.hpp"
+#include "node/watches/watches.hpp"
 
 namespace meshmq::admin {
 

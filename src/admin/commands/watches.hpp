@@ -10,7 +10,7 @@
 #include "base/json.hpp"
 #include "broker/contract/reports/slow_subscribers.hpp"
 #include "broker/observe/topic_metrics.hpp"
-#include "node/contract/messages.hpp"
+#include "node/contract/queries.hpp"
 
 namespace meshmq::admin {
 

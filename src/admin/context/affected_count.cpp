@@ -7,6 +7,7 @@
 
 #include "admin/context/ask_nodes.hpp"
 #include "admin/context/context.hpp"
+#include "node/tables/operator_writes.hpp"
 
 namespace meshmq::admin {
 

@@ -5,7 +5,7 @@
 
 #include "admin/context/answer.hpp"
 #include "admin/context/effect.hpp"
-#include "broker/channel/token_bucket.hpp"
+#include "broker/contract/token_bucket.hpp"
 
 namespace meshmq::admin {
 

@@ -12,6 +12,7 @@
 #include "admin/context/context.hpp"
 #include "admin/context/switchable_group.hpp"
 #include "node/access/access_admin.hpp"
+#include "node/tables/shared_settings.hpp"
 
 namespace meshmq::admin {
 

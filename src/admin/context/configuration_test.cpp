@@ -6,6 +6,7 @@
 
 #include "admin/commands/command_table.hpp"
 #include "admin/context/context_harness.hpp"
+#include "node/tables/shared_settings.hpp"
 
 namespace meshmq::admin {
 namespace {

@@ -13,6 +13,8 @@
 #include "admin/context/context.hpp"
 #include "base/seeded_entropy.hpp"
 #include "cluster/routing/route_table.hpp"
+#include "node/contract/messages.hpp"
+#include "node/contract/ports.hpp"
 #include "node/control.hpp"
 #include "node/queues/messages.hpp"
 

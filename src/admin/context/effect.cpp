@@ -8,6 +8,7 @@
 #include "admin/context/affected_count.hpp"
 #include "admin/context/context.hpp"
 #include "base/printable.hpp"
+#include "node/tables/operator_writes.hpp"
 
 namespace meshmq::admin {
 
@@ -21,7 +22,7 @@ std::vector<std::string> lagging_members(Context& context) {
   std::vector<std::string> members = status.stopped_nodes;
   members.insert(members.end(), status.missing.begin(), status.missing.end());
   for (const std::string& member : status.running_nodes) {
-    if (context.control.access().cluster_view().replicator().is_late(member)) members.push_back(member);
+    if (context.control.is_late(member)) members.push_back(member);
   }
   return members;
 }

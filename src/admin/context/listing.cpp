@@ -1,5 +1,7 @@
 #include "admin/context/listing.hpp"
 
+#include "node/calls/peer_calls.hpp"
+
 namespace meshmq::admin {
 
 Result<void> may_continue(const CallerGone& caller_gone, Now now) {

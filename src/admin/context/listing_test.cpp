@@ -3,6 +3,7 @@
 #include "admin/context/context_harness.hpp"
 #include "admin/context/listing.hpp"
 #include "admin/context/node_listings.hpp"
+#include "broker/contract/queues/lane_name.hpp"
 
 namespace meshmq::admin::testing {
 namespace {

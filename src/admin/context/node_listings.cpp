@@ -1,5 +1,7 @@
 #include "admin/context/node_listings.hpp"
 
+#include "node/access/access_admin.hpp"
+
 namespace meshmq::admin {
 
 namespace {

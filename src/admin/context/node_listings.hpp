@@ -5,6 +5,7 @@
 #include <string>
 
 #include "admin/context/listing.hpp"
+#include "node/route_listing.hpp"
 
 namespace meshmq::admin {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/json.hpp"
-#include "node/control.hpp"
+#include "node/cluster_status.hpp"
 
 namespace meshmq::admin {
 

@@ -18,6 +18,8 @@
 #include "admin/dynsec/file.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/dynsec/dynamic_security.hpp"
+#include "node/retained_and_delayed.hpp"
+#include "node/tables/shared_settings.hpp"
 #include "sasl/base64.hpp"
 #include "topic/system_topic.hpp"
 

@@ -17,6 +17,8 @@
 #include "admin/data/backup_harness.hpp"
 #include "admin/data/retained_import.hpp"
 #include "node/access/access_admin.hpp"
+#include "node/retained_and_delayed.hpp"
+#include "node/tables/shared_settings.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/digest.hpp"
 #include "sasl/password_hash.hpp"

@@ -13,6 +13,8 @@
 #include "admin/operations/api_keys.hpp"
 #include "admin/operations/bans.hpp"
 #include "node/dynsec/dynamic_security.hpp"
+#include "node/retained_and_delayed.hpp"
+#include "node/tables/shared_settings.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::admin {

@@ -2,14 +2,16 @@
 
 #include <fmt/format.h>
 
+#include "admin/context/context.hpp"
 #include "base/bytes.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::admin {
 
 std::string keep_retained(Context& context, const mqtt::MessagePtr& message, Now now) {
   if (!topic::is_valid_name(message->topic())) return "invalid topic";
-  context.control.handle(node::RetainRequest{.message = message}, now);
+  context.control.retain(message, now);
   const auto kept = context.control.messages().retained(message->topic());
   if (!kept.empty() && kept.front() == message) return {};
   return fmt::format(

@@ -4,11 +4,12 @@
 #include <string>
 #include <string_view>
 
-#include "admin/context/context.hpp"
 #include "base/time.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::admin {
+
+class Context;
 
 /// On all nodes. Returns why it is not kept, or nothing.
 std::string keep_retained(Context& context, const mqtt::MessagePtr& message, Now now);

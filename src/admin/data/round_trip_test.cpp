@@ -15,7 +15,9 @@
 #include "base/random.hpp"
 #include "node/dynsec/dynamic_security.hpp"
 #include "node/queues/queue_control.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "node/streams/stream_control.hpp"
+#include "node/tables/shared_settings.hpp"
 
 namespace meshmq::admin {
 namespace {

@@ -9,6 +9,7 @@
 
 #include "admin/context/when_committed.hpp"
 #include "admin/dynsec/command.hpp"
+#include "broker/contract/messages/publish_refusal.hpp"
 #include "node/dynsec/dynamic_security.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/digest.hpp"

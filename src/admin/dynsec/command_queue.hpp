@@ -7,6 +7,7 @@
 #include <string>
 
 #include "admin/context/context.hpp"
+#include "node/contract/access_messages.hpp"
 
 namespace meshmq::admin::dynsec {
 

@@ -5,7 +5,7 @@
 
 #include "admin/context/context.hpp"
 #include "admin/context/formats.hpp"
-#include "node/contract/messages.hpp"
+#include "node/contract/queries.hpp"
 
 namespace meshmq::admin {
 

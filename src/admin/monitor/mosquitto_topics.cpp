@@ -6,6 +6,7 @@
 
 #include "admin/monitor/metrics.hpp"
 #include "json/json.hpp"
+#include "node/retained_and_delayed.hpp"
 
 namespace meshmq::admin {
 

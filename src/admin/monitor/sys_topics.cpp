@@ -10,6 +10,7 @@
 #include "admin/monitor/mosquitto_topics.hpp"
 #include "broker/contract/messages/system_topic.hpp"
 #include "mqtt/message.hpp"
+#include "node/retained_and_delayed.hpp"
 
 namespace meshmq::admin {
 

@@ -6,6 +6,7 @@
 
 #include "admin/context/context_harness.hpp"
 #include "admin/context/formats.hpp"
+#include "node/retained_and_delayed.hpp"
 
 namespace meshmq::admin {
 namespace {

@@ -11,6 +11,7 @@
 #include "node/access/access_admin.hpp"
 #include "node/dynsec/dynamic_security.hpp"
 #include "node/profiles.hpp"
+#include "node/tables/shared_settings.hpp"
 
 namespace meshmq::admin {
 

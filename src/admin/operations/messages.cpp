@@ -7,6 +7,7 @@
 #include "mqtt/properties.hpp"
 #include "mqtt/utf8.hpp"
 #include "node/access/access_admin.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "topic/control_topic.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/filter.hpp"

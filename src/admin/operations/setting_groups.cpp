@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "node/access/inline_acl.hpp"
+#include "node/tables/shared_settings.hpp"
 
 namespace meshmq::admin {
 

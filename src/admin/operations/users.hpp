@@ -8,6 +8,7 @@
 
 #include "admin/context/context.hpp"
 #include "node/access/access_rows.hpp"
+#include "node/access/access_tables.hpp"
 
 namespace meshmq::admin {
 

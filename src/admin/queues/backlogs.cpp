@@ -7,7 +7,7 @@
 #include "admin/queues/survey.hpp"
 #include "admin/queues/views.hpp"
 #include "base/quantity.hpp"
-#include "broker/queues/queue_lane.hpp"
+#include "broker/queues/backlog_of.hpp"
 #include "node/integration/integration.hpp"
 #include "node/queues/queue_control.hpp"
 

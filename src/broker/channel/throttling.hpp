@@ -11,9 +11,9 @@
 #include <unordered_map>
 
 #include "broker/channel/publish/pacing.hpp"
-#include "broker/channel/token_bucket.hpp"
 #include "broker/channel/world.hpp"
 #include "broker/contract/messages/publish_refusal.hpp"
+#include "broker/contract/token_bucket.hpp"
 #include "mqtt/packet.hpp"
 
 namespace meshmq::broker {

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/strong_id.hpp"
 #include "base/time.hpp"
+#include "broker/contract/ids.hpp"
 #include "broker/contract/messages/frame.hpp"
 #include "broker/contract/messages/shared_pick.hpp"
 #include "broker/contract/reports/traffic.hpp"
@@ -19,18 +19,6 @@
 #include "mqtt/types.hpp"
 
 namespace meshmq::broker {
-
-/// Index of a connection in its worker's table; chosen by the shell, reused only after Broker::closed().
-using ConnId = StrongId<struct ConnIdTag, std::uint32_t>;
-/// Workers of a node are numbered from 0.
-using WorkerIndex = StrongId<struct WorkerIndexTag, std::uint16_t>;
-/// Correlates a later response with its request across threads. Each kind of request has its own type: unique
-/// per broker and never reused. 0: none.
-using Token = std::uint64_t;
-using PublishToken = StrongId<struct PublishTokenTag, Token>;
-using SubscribeToken = StrongId<struct SubscribeTokenTag, Token>;
-using SessionToken = StrongId<struct SessionTokenTag, Token>;
-using AdmissionToken = StrongId<struct AdmissionTokenTag, Token>;
 
 /// Why the broker ends a connection; for logs, counters and `listeners`' shutdown counts.
 enum class CloseReason : std::uint8_t {

@@ -17,6 +17,7 @@
 #include "broker/observe/taps.hpp"
 #include "broker/observe/topic_metrics.hpp"
 #include "broker/observe/tracing.hpp"
+#include "broker/session/session.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::broker {
@@ -104,5 +105,10 @@ class Observation {
   std::int64_t slow_after_;
   bool watching_ = false;
 };
+
+/// The log context of a session.
+inline LogContext about(const Session& session, std::string_view topic = {}) {
+  return {session.client_id, session.peername, topic};
+}
 
 }  // namespace meshmq::broker

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "base/log.hpp"
-#include "broker/session/session.hpp"
 
 namespace meshmq::broker {
 
@@ -54,10 +53,5 @@ class Tracing {
   Logger log_;
   TracesPtr traces_;
 };
-
-/// The log context of a session.
-inline LogContext about(const Session& session, std::string_view topic = {}) {
-  return {session.client_id, session.peername, topic};
-}
 
 }  // namespace meshmq::broker

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "broker/contract/queues/backlog.hpp"
+#include "broker/queues/backlog_of.hpp"
 #include "broker/queues/lane_reader.hpp"
 #include "broker/queues/leases.hpp"
 
@@ -55,8 +56,5 @@ class QueueLane final : public LeaseStorage {
 /// A message for one lane only: a dead letter or, without a reason, one that is requeued. It does not expire.
 mqtt::MessagePtr addressed_to_lane(std::string_view lane, const mqtt::Message& message,
                                    std::string_view dead_reason, std::uint64_t id, Now now);
-
-Backlog backlog_of_queue(const DeclaredQueue& queue);
-Backlog backlog_of_client(const std::string& client_id);
 
 }  // namespace meshmq::broker

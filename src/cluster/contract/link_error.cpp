@@ -35,4 +35,15 @@ std::string explain(const LinkFailure& failure) {
   return failure.detail.empty() ? text : text + " (" + failure.detail + ")";
 }
 
+bool Obstacle::may_be_stopped() const {
+  // The name and the address of a pod that was scaled away are gone, or another pod's by now.
+  if (was_stopped && !messages_only && !is_rejection(failure.error)) return true;
+  return !messages_only && (failure.error == LinkError::unreachable ||
+                            failure.error == LinkError::not_registered || failure.error == LinkError::closed);
+}
+
+std::string explain(const Obstacle& obstacle) {
+  return (obstacle.messages_only ? "message forwarding fails: " : "") + explain(obstacle.failure);
+}
+
 }  // namespace meshmq::cluster

@@ -38,4 +38,18 @@ struct LinkFailure {
 /// Describes the failure for operators.
 std::string explain(const LinkFailure& failure);
 
+/// A member that this node cannot reach, or cannot forward messages to.
+struct Obstacle {
+  std::string node;
+  bool messages_only = false;  ///< the control link works
+  LinkFailure failure{};
+  bool was_stopped = false;  ///< gracefully, according to the membership
+
+  /// Whether a node that was simply stopped would look the same.
+  bool may_be_stopped() const;
+  friend bool operator==(const Obstacle&, const Obstacle&) = default;
+};
+/// Describes the obstacle, without the node's name.
+std::string explain(const Obstacle& obstacle);
+
 }  // namespace meshmq::cluster

@@ -7,16 +7,13 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "base/strong_id.hpp"
 #include "cluster/contract/link_error.hpp"
 #include "cluster/contract/membership.hpp"
+#include "cluster/contract/operation_id.hpp"
 #include "cluster/contract/verify_report.hpp"
 #include "cluster/routing/slot.hpp"
 
 namespace meshmq::cluster {
-
-/// Identifies an operator command until it completes. The caller chooses it.
-using OperationId = StrongId<struct OperationIdTag, std::uint64_t>;
 
 /// What a non-member reported about itself, or why it could not be reached.
 struct Meeting {

@@ -14,41 +14,9 @@
 #include "cluster/contract/link_error.hpp"
 #include "cluster/contract/membership.hpp"
 #include "cluster/contract/ports.hpp"
+#include "cluster/discovery/discovery_sources.hpp"
 
 namespace meshmq::cluster {
-
-struct DiscoverySettings {
-  std::string provider = "manual";               ///< cluster.discovery; manual: disabled
-  Duration interval = std::chrono::seconds(5);   ///< cluster.discovery_interval
-  std::size_t candidates_max = 1024;             ///< further names in a response are dropped and logged
-  Duration meet_wait = std::chrono::seconds(3);  ///< timeout for probing the discovered nodes
-
-  bool enabled() const { return provider != "manual"; }
-};
-
-/// A provider's response.
-struct Discovered {
-  std::vector<std::string> nodes;
-  /// How long the response is valid (the TTL of a DNS record). 0: DiscoverySettings::interval.
-  Duration valid{0};
-  /// In a correct setup, the response lists every node, including this one.
-  bool complete = false;
-};
-
-/// The state of discovery, for operators.
-struct DiscoveryStatus {
-  struct Candidate {
-    std::string node;
-    std::string standing;
-  };
-  std::string provider;
-  WallMillis asked = 0;  ///< 0: never, as below
-  WallMillis answered = 0;
-  std::string error;  ///< of the last response; empty: it succeeded
-  WallMillis acted = 0;
-  std::string action;
-  std::vector<Candidate> candidates;
-};
 
 class DiscoveryPorts {
  public:

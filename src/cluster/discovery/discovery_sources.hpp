@@ -1,10 +1,11 @@
 #pragma once
-// The options of the discovery providers, named after their keys under `cluster`. src/discovery implements
-// them.
+// The options of the discovery providers, named after their keys under `cluster`, and their responses.
+// src/discovery implements the providers.
 
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/time.hpp"
 
@@ -72,6 +73,39 @@ struct DiscoverySources {
   DnsOptions dns;
   EtcdOptions etcd;
   KubernetesOptions k8s;
+};
+
+struct DiscoverySettings {
+  std::string provider = "manual";               ///< cluster.discovery; manual: disabled
+  Duration interval = std::chrono::seconds(5);   ///< cluster.discovery_interval
+  std::size_t candidates_max = 1024;             ///< further names in a response are dropped and logged
+  Duration meet_wait = std::chrono::seconds(3);  ///< timeout for probing the discovered nodes
+
+  bool enabled() const { return provider != "manual"; }
+};
+
+/// A provider's response.
+struct Discovered {
+  std::vector<std::string> nodes;
+  /// How long the response is valid (the TTL of a DNS record). 0: DiscoverySettings::interval.
+  Duration valid{0};
+  /// In a correct setup, the response lists every node, including this one.
+  bool complete = false;
+};
+
+/// The state of discovery, for operators.
+struct DiscoveryStatus {
+  struct Candidate {
+    std::string node;
+    std::string standing;
+  };
+  std::string provider;
+  WallMillis asked = 0;  ///< 0: never, as below
+  WallMillis answered = 0;
+  std::string error;  ///< of the last response; empty: it succeeded
+  WallMillis acted = 0;
+  std::string action;
+  std::vector<Candidate> candidates;
 };
 
 }  // namespace meshmq::cluster

@@ -5,17 +5,6 @@
 
 namespace meshmq::cluster {
 
-bool Obstacle::may_be_stopped() const {
-  // The name and the address of a pod that was scaled away are gone, or another pod's by now.
-  if (was_stopped && !messages_only && !is_rejection(failure.error)) return true;
-  return !messages_only && (failure.error == LinkError::unreachable ||
-                            failure.error == LinkError::not_registered || failure.error == LinkError::closed);
-}
-
-std::string explain(const Obstacle& obstacle) {
-  return (obstacle.messages_only ? "message forwarding fails: " : "") + explain(obstacle.failure);
-}
-
 // ---------------------------------------------------------------- forwarding links
 
 void Contact::forward_called(const std::string& node, const std::optional<LinkFailure>& failure, Now now) {

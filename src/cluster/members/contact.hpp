@@ -14,20 +14,6 @@
 
 namespace meshmq::cluster {
 
-/// A member that this node cannot reach, or cannot forward messages to.
-struct Obstacle {
-  std::string node;
-  bool messages_only = false;  ///< the control link works
-  LinkFailure failure{};
-  bool was_stopped = false;  ///< gracefully, according to the membership
-
-  /// Whether a node that was simply stopped would look the same.
-  bool may_be_stopped() const;
-  friend bool operator==(const Obstacle&, const Obstacle&) = default;
-};
-/// Describes the obstacle, without the node's name.
-std::string explain(const Obstacle& obstacle);
-
 /// Either side can open a control link, but only the sender opens a forwarding link. A firewall, name or
 /// address that works for only one side therefore shows in only one direction. Thread rule: one owner.
 class Contact {

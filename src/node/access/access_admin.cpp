@@ -6,6 +6,8 @@
 
 #include "broker/contract/reports/backend_text.hpp"
 #include "node/access/revocation.hpp"
+#include "node/contract/ports.hpp"
+#include "node/tables/shared_writer.hpp"
 #include "sasl/password_hash.hpp"
 
 namespace meshmq::node {
@@ -195,6 +197,29 @@ void AccessAdmin::send_acl() {
   }
   if (changed.changes.empty()) return;
   tell_workers(ports_, config_.workers, changed);
+}
+
+AccessAdmin::AccessAdmin(const Config& config, SharedTables& shared, SharedWriter& writer,
+                         ControlPorts& ports, Alarms& alarms, Logger log)
+    : config_(config),
+      cluster_(writer.cluster()),
+      ports_(ports),
+      alarms_(alarms),
+      log_(log),
+      tables_(shared, writer),
+      accounts_(shared, writer),
+      mock_salt_key_(SharedTable::mock_salt_keys, shared, writer, ports.entropy()),
+      sso_key_(SharedTable::sso_keys, shared, writer, ports.entropy()),
+      chain_(config, new_secret(), [&ports](const AuthChain::Asker& asker, broker::Admission admission) {
+        ports.to_worker(asker.first, Admitted{asker.second, std::move(admission)});
+      }) {}
+
+void AccessAdmin::outdate_rights() {
+  tell_workers(ports_, config_.workers, AclSourcesChanged{has_acl_backends()});
+}
+
+Entropy& AccessAdmin::entropy() {
+  return ports_.entropy();
 }
 
 }  // namespace meshmq::node

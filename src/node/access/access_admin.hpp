@@ -9,6 +9,7 @@
 
 #include "base/log.hpp"
 #include "base/time.hpp"
+#include "broker/access_findings.hpp"
 #include "broker/acl/access_policy.hpp"
 #include "node/access/access_tables.hpp"
 #include "node/access/api_accounts.hpp"
@@ -16,27 +17,17 @@
 #include "node/access/shared_key.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
-#include "node/contract/ports.hpp"
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
+
+struct ClientFlapping;
 
 /// Workers are notified of changes at the end of the turn. Thread rule: one owner.
 class AccessAdmin final : public ControlPart {
  public:
   AccessAdmin(const Config& config, SharedTables& shared, SharedWriter& writer, ControlPorts& ports,
-              Alarms& alarms, Logger log)
-      : config_(config),
-        cluster_(writer.cluster()),
-        ports_(ports),
-        alarms_(alarms),
-        log_(log),
-        tables_(shared, writer),
-        accounts_(shared, writer),
-        mock_salt_key_(SharedTable::mock_salt_keys, shared, writer, ports.entropy()),
-        sso_key_(SharedTable::sso_keys, shared, writer, ports.entropy()),
-        chain_(config, new_secret(), [&ports](const AuthChain::Asker& asker, broker::Admission admission) {
-          ports.to_worker(asker.first, Admitted{asker.second, std::move(admission)});
-        }) {}
+              Alarms& alarms, Logger log);
 
   /// Sets the rules of this node's acl_file. See AccessPolicy::file_is_built_in.
   void set_file_acl(broker::AclRulesPtr rules, bool built_in = false);
@@ -58,11 +49,10 @@ class AccessAdmin final : public ControlPart {
   /// Whether a client's rights can differ from the tables and the file in their default order.
   bool has_acl_backends();
   /// Makes connected clients fetch their rights from the current ACL sources.
-  void outdate_rights() { tell_workers(ports_, config_.workers, AclSourcesChanged{has_acl_backends()}); }
+  void outdate_rights();
   /// The sessions whose rights may have changed. AccessReviews resets it.
   broker::ReviewScope& affected() { return affected_; }
 
-  cluster::ClusterId cluster_id() const { return cluster_.membership().id(); }
   /// Whether the shared tables of some member have arrived, or none can.
   bool has_cluster_tables(Now now) const;
   /// The members that need a restart to change their backends, hook servers and listeners.
@@ -80,7 +70,7 @@ class AccessAdmin final : public ControlPart {
   std::string salt();
   /// Returns 256 random bits, for a token or key.
   std::string new_secret() { return entropy().bytes(32); }
-  Entropy& entropy() { return ports_.entropy(); }
+  Entropy& entropy();
   /// A SCRAM salt that differed between nodes or restarts would reveal that its user does not exist.
   SharedKey& mock_salt_key() { return mock_salt_key_; }
   /// Lets any node finish a single sign-on that another has started.

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "node/contract/ports.hpp"
+
 namespace meshmq::node {
 
 namespace {

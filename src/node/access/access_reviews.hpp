@@ -12,6 +12,8 @@
 
 namespace meshmq::node {
 
+struct AccessReviewed;
+
 /// One review runs at a time. After a change it visits only the affected sessions. The workers first list
 /// their logins, which are judged here, and then judge the rest themselves. Thread rule: one owner.
 class AccessReviews final : public ControlPart {

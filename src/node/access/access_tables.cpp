@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "node/tables/decoded_rows.hpp"
+#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 

@@ -14,10 +14,10 @@
 #include "broker/acl/acl_rule.hpp"
 #include "node/access/access_rows.hpp"
 #include "node/access/acl_order.hpp"
-#include "node/contract/messages.hpp"
+#include "node/contract/access_messages.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/tables/lww_rows.hpp"
 #include "node/tables/shared_tables.hpp"
-#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 

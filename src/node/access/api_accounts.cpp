@@ -4,6 +4,7 @@
 
 #include "base/bytes.hpp"
 #include "node/tables/decoded_rows.hpp"
+#include "node/tables/shared_writer.hpp"
 #include "sasl/password_hash.hpp"
 #include "sasl/same_secret.hpp"
 

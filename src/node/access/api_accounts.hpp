@@ -12,9 +12,9 @@
 
 #include "base/time.hpp"
 #include "node/access/login_tokens.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/tables/lww_rows.hpp"
 #include "node/tables/shared_tables.hpp"
-#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 

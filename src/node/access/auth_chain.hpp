@@ -13,7 +13,7 @@
 #include "node/access/auth_walk.hpp"
 #include "node/access/slow_hashes.hpp"
 #include "node/contract/config.hpp"
-#include "node/contract/messages.hpp"
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
 

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "cluster/cluster.hpp"
 #include "node/access/access_admin.hpp"
 
 namespace meshmq::node {
@@ -28,14 +29,16 @@ class LoginGate {
   void update(const Progress& progress, Now now);
 
   /// The node has joined a cluster, and still applies its former policy.
-  bool has_joined() const { return cluster_ != access_.cluster_id(); }
+  bool has_joined() const { return cluster_ != current_cluster(); }
   /// The settings, users and ACL rules of that cluster have not arrived yet.
   bool awaits_cluster(Now now) const { return has_joined() && !access_.has_cluster_tables(now); }
-  void adopt_cluster() { cluster_ = access_.cluster_id(); }
+  void adopt_cluster() { cluster_ = current_cluster(); }
 
  private:
+  cluster::ClusterId current_cluster() const { return access_.cluster_view().membership().id(); }
+
   AccessAdmin& access_;
-  cluster::ClusterId cluster_ = access_.cluster_id();  ///< whose policy applies
+  cluster::ClusterId cluster_ = current_cluster();  ///< whose policy applies
   bool sources_changed_ = false;
 };
 

@@ -6,6 +6,7 @@
 
 #include "base/bytes.hpp"
 #include "node/tables/decoded_rows.hpp"
+#include "node/tables/shared_writer.hpp"
 #include "sasl/digest.hpp"
 
 namespace meshmq::node {

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "base/time.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/tables/lww_rows.hpp"
 #include "node/tables/shared_tables.hpp"
-#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 

@@ -12,7 +12,7 @@
 
 #include "base/fair_slots.hpp"
 #include "base/time.hpp"
-#include "node/contract/ports.hpp"
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
 

@@ -1,6 +1,7 @@
 #include "node/access/shared_key.hpp"
 
 #include "base/bytes.hpp"
+#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 

@@ -5,9 +5,9 @@
 
 #include "base/entropy.hpp"
 #include "base/time.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/tables/lww_rows.hpp"
 #include "node/tables/shared_tables.hpp"
-#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 

@@ -6,7 +6,9 @@
 #include <string>
 
 #include "base/bytes.hpp"
-#include "node/tables/shared_writer.hpp"
+#include "node/contract/fwd.hpp"
+#include "node/tables/lww_rows.hpp"
+#include "node/tables/shared_tables.hpp"
 
 namespace meshmq::node::backup {
 
@@ -26,19 +28,11 @@ class LastBackup {
     if (taken_at() == 0) return std::nullopt;
     return Duration(std::max<WallMillis>(now.wall - taken_at(), 0));
   }
-  void record(WallMillis time, Now now) {
-    std::string row;
-    ByteWriter(row).u64(static_cast<std::uint64_t>(time));
-    writer_.write(SharedTable::backups, rows_, key(), row, now);
-  }
+  void record(WallMillis time, Now now);
 
  private:
   /// The backup of a joining node must not count for its new cluster.
-  std::string key() const {
-    std::string id;
-    ByteWriter(id).u64(writer_.cluster().membership().id().value);
-    return id;
-  }
+  std::string key() const;
 
   SharedWriter& writer_;
   LwwRows rows_;

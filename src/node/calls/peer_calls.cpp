@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "node/contract/peer_frames.hpp"
+#include "node/contract/ports.hpp"
 
 namespace meshmq::node {
 

@@ -9,9 +9,10 @@
 #include <string_view>
 #include <utility>
 
+#include "base/result.hpp"
 #include "base/time.hpp"
 #include "node/contract/control_part.hpp"
-#include "node/contract/ports.hpp"
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
 

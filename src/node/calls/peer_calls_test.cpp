@@ -1,5 +1,7 @@
 #include "node/calls/peer_calls.hpp"
 #include "base/seeded_entropy.hpp"
+#include "node/contract/peer_frames.hpp"
+#include "node/contract/ports.hpp"
 
 #include <gtest/gtest.h>
 

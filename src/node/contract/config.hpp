@@ -14,7 +14,7 @@
 #include "broker/contract/config.hpp"
 #include "broker/contract/queues/queue_definition.hpp"
 #include "broker/contract/streams/stream_catalog.hpp"
-#include "cluster/discovery/discovery.hpp"
+#include "cluster/discovery/discovery_sources.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/watch_limits.hpp"
 #include "sasl/password_hash.hpp"

@@ -1,14 +1,33 @@
 #pragma once
 // The interface between Control and one feature of the control thread.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
 #include "base/time.hpp"
 #include "node/contract/peer_event.hpp"
-#include "node/contract/peer_frames.hpp"
 
 namespace meshmq::node {
+
+/// The part of the control thread that receives a frame.
+enum class FrameOwner : std::uint8_t {
+  nobody,
+  sessions,
+  calls,
+  wills,
+  loads,
+  departures,
+  flush_barriers,
+  quarantine,
+  replicas,
+  recovery,
+  stopped_members,
+  group_drain,
+  store_limit,
+  sinks,
+  profiles
+};
 
 /// Control calls all parts in the order of ControlParts. In addition, a part has `handle(message, now)` for
 /// each worker message that concerns it.

@@ -10,38 +10,31 @@
 #include <utility>
 #include <vector>
 
-#include "base/histogram.hpp"
 #include "base/one_of.hpp"
-#include "base/strong_id.hpp"
 #include "broker/access_findings.hpp"
 #include "broker/acl/access_policy.hpp"
 #include "broker/contract/messages/origin.hpp"
 #include "broker/contract/messages/publish_refusal.hpp"
-#include "broker/contract/metrics.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/ports/admission.hpp"
 #include "broker/contract/ports/running_processes.hpp"
-#include "broker/contract/reports/client_history.hpp"
-#include "broker/contract/reports/client_info.hpp"
-#include "broker/contract/reports/refusal_record.hpp"
-#include "broker/contract/reports/slow_subscribers.hpp"
 #include "broker/contract/settings/flapping.hpp"
 #include "broker/contract/settings/memory_use.hpp"
-#include "broker/explain.hpp"
-#include "broker/observe/taps.hpp"
 #include "broker/observe/topic_metrics.hpp"
 #include "broker/observe/tracing.hpp"
 #include "broker/session/moving.hpp"
 #include "cluster/contract/shared_rows.hpp"
 #include "cluster/routing/slot.hpp"
 #include "mqtt/message.hpp"
+#include "node/contract/access_messages.hpp"
 #include "node/contract/binding_messages.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/contract/journal_messages.hpp"
 #include "node/contract/preparation_messages.hpp"
+#include "node/contract/queries.hpp"
 
 namespace meshmq::node {
 
-struct Config;
 struct IntegrationCommand;
 struct IntegrationReport;
 struct QueueCommand;
@@ -49,11 +42,7 @@ struct QueueReport;
 struct StreamCommand;
 struct StreamReport;
 
-using broker::Token;
-using broker::WorkerIndex;
 using cluster::Slot;
-/// Identifies one query to all workers; chosen by Control.
-using QueryId = StrongId<struct QueryIdTag, std::uint64_t>;
 
 // ---------------------------------------------------------------- worker -> control
 
@@ -127,38 +116,6 @@ struct FullBuffers {
 struct InvariantViolated {
   std::string_view what;
 };
-/// Latency histograms of one worker.
-struct WorkerTimes {
-  Histogram delivery{};  ///< from PUBLISH to delivery
-  Histogram forward{};   ///< from forwarding to the acknowledgement, for the oldest message of each
-  Histogram turns{};     ///< iterations of the event loop
-};
-/// Messages forwarded to a node since it came up.
-struct NodeTraffic {
-  std::string node;
-  std::uint64_t messages = 0;
-};
-/// One worker's answer to a Query; only the requested part is filled.
-struct QueryReply {
-  QueryId query;
-  WorkerIndex worker;
-  std::vector<broker::ClientInfo> clients{};
-  std::vector<broker::SubscriptionInfo> subscriptions{};
-  broker::ListingProgress progress{};  ///< with clients and subscriptions, which come in slices
-  broker::Stats stats{};
-  broker::Metrics metrics{};
-  std::shared_ptr<const WorkerTimes> times{};  ///< with stats
-  std::vector<NodeTraffic> forwarded{};        ///< with stats
-  std::vector<broker::SlowSubscriber> slow{};
-  std::shared_ptr<const broker::TapBatch> tap{};
-  std::vector<broker::TopicCounts> topics{};
-  std::vector<broker::ExplainStep> steps{};
-  std::vector<broker::RefusalRecord> refusals{};
-  std::vector<broker::EndedConnection> connections{};
-  broker::ClientProblems problems{};
-  bool done = false;                                    ///< a kick, subscribe or unsubscribe found its client
-  mqtt::ReasonCode reason = mqtt::ReasonCode::success;  ///< the result of a subscribe or unsubscribe
-};
 // --- authentication: Admissions
 /// A client authenticates or re-authenticates; answered by Admitted.
 struct AdmitRequest {
@@ -188,12 +145,6 @@ struct AccessReviewed {
 };
 struct ClientFlapping {
   broker::FlappingClient client;
-};
-/// Answered by CommandsDone, if there is a token.
-struct CommandRequest {
-  WorkerIndex worker;
-  Token token = 0;
-  broker::SecurityCommands commands;
 };
 // --- sessions that move between nodes: SessionMoves
 /// A client wants to connect; answered by ClaimDone.
@@ -300,19 +251,22 @@ struct ToControlQueues {
 struct ToControlIntegration {
   std::shared_ptr<IntegrationReport> report;
 };
-using ToControl =
-    OneOf<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased, RetainRequest,
-          DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
-          std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, AdmitAbandoned, ClientFlapping,
-          AccessReviewed, SessionClaim, SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported,
-          SessionImported, SessionRelay, SessionAdopted, SessionDescribed, SessionExpected, BoundClaim,
-          BindingChecked, FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped, SentAway,
-          ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
-          WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
-          BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
-          HintsHandedOver, HintsHeld, GroupsDrained, MovableSessions, QuotaUsed, SubscriberGone,
-          SessionMeasured, FullBuffers, InvariantViolated, ToControlIntegration, ToControlQueues,
-          ToControlStreams, std::unique_ptr<CommandRequest>>;
+/// A class of its own, so that it can be forward-declared.
+struct ToControl
+    : OneOf<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased,
+            RetainRequest, DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
+            std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, AdmitAbandoned, ClientFlapping,
+            AccessReviewed, SessionClaim, SessionUnclaimed, SessionRegistered, SessionReleased,
+            SessionExported, SessionImported, SessionRelay, SessionAdopted, SessionDescribed, SessionExpected,
+            BoundClaim, BindingChecked, FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped,
+            SentAway, ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
+            WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
+            BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
+            HintsHandedOver, HintsHeld, GroupsDrained, MovableSessions, QuotaUsed, SubscriberGone,
+            SessionMeasured, FullBuffers, InvariantViolated, ToControlIntegration, ToControlQueues,
+            ToControlStreams, std::unique_ptr<CommandRequest>> {
+  using OneOf::OneOf;
+};
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -381,15 +335,6 @@ struct AclChanged {
   };
   std::vector<Rules> changes;
 };
-/// Clients that are connected with one of these identities must be disconnected.
-struct AccessRevoked {
-  using Names = std::set<std::string, std::less<>>;
-  mqtt::ReasonCode reason = mqtt::ReasonCode::banned;
-  Names client_ids{};
-  Names usernames{};
-  Names hosts{};
-  std::vector<broker::AclWho> patterns{};
-};
 struct ReviewAccess {
   std::shared_ptr<const broker::ReviewOptions> options;
 };
@@ -422,41 +367,6 @@ struct MemoryChanged {
 struct WatchesChanged {
   broker::TracesPtr traces;
   broker::WatchedTopics topics;
-};
-enum class QueryKind : std::uint8_t {
-  clients,
-  subscriptions,
-  stats,
-  kick,
-  subscribe,
-  unsubscribe,
-  slow_subscribers,
-  clear_slow_subscribers,
-  read_tap,
-  topic_counts,
-  refusals,
-  connections,
-  client_problems,
-  explain_publish,
-  explain_link,
-  explain_delivery,
-  set_rates,
-  set_quota,
-};
-struct Query {
-  QueryId query;
-  QueryKind kind = QueryKind::stats;
-  std::string client_id;  ///< for kick, subscribe, unsubscribe, refusals, connections and explain_delivery
-  std::string filter{};   ///< for subscribe and unsubscribe; of explain_*: the topic
-  mqtt::QoS qos = mqtt::QoS::at_most_once;
-  bool no_local = false;  ///< for subscribe, as are the next two
-  bool retain_as_published = false;
-  mqtt::RetainHandling retain_handling = mqtt::RetainHandling::send;
-  std::string publisher{};  ///< for explain_publish and explain_delivery: a client id
-  std::string node{};       ///< for explain_link: the destination
-  std::shared_ptr<const broker::RateLimits> limits{};    ///< for set_rates and set_quota
-  std::shared_ptr<const broker::Selection> selection{};  ///< for clients and subscriptions; nullptr: all
-  std::shared_ptr<const broker::TapRequest> tap{};       ///< for read_tap
 };
 /// New settings; see Worker.
 struct ConfigChanged {

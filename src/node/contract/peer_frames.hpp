@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/bytes.hpp"
+#include "node/contract/control_part.hpp"
 
 namespace meshmq::node {
 
@@ -73,25 +74,6 @@ enum class PeerFrame : std::uint8_t {
   awaited = 117,
   profile = 120,
   backlog_sizes = 124,
-};
-
-/// The part of the control thread that receives a frame.
-enum class FrameOwner : std::uint8_t {
-  nobody,
-  sessions,
-  calls,
-  wills,
-  loads,
-  departures,
-  flush_barriers,
-  quarantine,
-  replicas,
-  recovery,
-  stopped_members,
-  group_drain,
-  store_limit,
-  sinks,
-  profiles
 };
 
 struct FrameRow {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/time.hpp"
-#include "cluster/cluster.hpp"
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
 

@@ -10,22 +10,15 @@
 #include "base/entropy.hpp"
 #include "base/gathered.hpp"
 #include "base/result.hpp"
-#include "base/strong_id.hpp"
 #include "cluster/contract/link_error.hpp"
 #include "cluster/contract/ports.hpp"
 #include "cluster/contract/verify_report.hpp"
 #include "node/contract/envelope.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/contract/messages.hpp"
 #include "node/contract/store.hpp"
 
 namespace meshmq::node {
-
-/// One forwarding connection of one worker; chosen by the shell, never reused.
-using LinkId = StrongId<struct LinkIdTag, std::uint64_t>;
-/// Identifies one password check; chosen by Control.
-using PasswordCheckId = StrongId<struct PasswordCheckIdTag, std::uint64_t>;
-/// Identifies an operator's command until it is done; chosen by the caller.
-using cluster::OperationId;
 
 /// The outputs of one worker, apart from its clients (broker::Output). Never calls back from within a call.
 class WorkerPorts {
@@ -48,12 +41,6 @@ class WorkerPorts {
 };
 
 using cluster::LinkError;
-
-/// A request from another node.
-struct PeerCall {
-  std::string node;
-  std::uint64_t id = 0;
-};
 
 /// The outputs of the control core. Never calls back from within a call.
 class ControlPorts : public StorePort {

@@ -7,11 +7,14 @@
 #include <utility>
 
 #include "broker/contract/messages/origin.hpp"
+#include "broker/contract/messages/publish_refusal.hpp"
+#include "mqtt/message.hpp"
 #include "node/contract/control_part.hpp"
-#include "node/contract/messages.hpp"
-#include "node/contract/ports.hpp"
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
+
+struct PublishDone;
 
 /// Passes the messages to broker::Publishing::submit() on one worker, which preserves their order. Thread
 /// rule: one owner.
@@ -22,16 +25,8 @@ class Submissions final : public ControlPart {
   explicit Submissions(ControlPorts& ports) : ports_(ports) {}
 
   /// `done` is called when a client would get its PUBACK, and at once for QoS 0.
-  void submit(const mqtt::MessagePtr& message, broker::Origin origin, Done done, Now now) {
-    if (paused_) return done(broker::PublishRefusal::paused, now);
-    const Token token = message->qos() == mqtt::QoS::at_most_once ? 0 : ++last_token_;
-    ports_.to_worker(WorkerIndex(0), PublishRequest{message, false, origin, token});
-    if (token == 0) return done(broker::PublishRefusal::none, now);
-    waiting_.emplace(token, std::move(done));
-  }
-  void handle(const PublishDone& m, Now now) {
-    if (const auto found = waiting_.extract(m.token)) found.mapped()(m.refusal, now);
-  }
+  void submit(const mqtt::MessagePtr& message, broker::Origin origin, Done done, Now now);
+  void handle(const PublishDone& m, Now now);
   /// A pause also refuses the messages that are still waiting.
   void set_paused(bool paused, Now now) {
     paused_ = paused;

@@ -6,6 +6,8 @@
 
 #include "base/hash.hpp"
 #include "base/printable.hpp"
+#include "node/contract/ports.hpp"
+#include "node/tables/shared_writer.hpp"
 #include "sasl/password_hash.hpp"
 #include "topic/control_topic.hpp"
 

@@ -8,17 +8,12 @@
 #include "base/log.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/config.hpp"
-#include "node/contract/ports.hpp"
-
-namespace meshmq::cluster {
-class Cluster;
-}
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
 
 class SessionDirectory;
 class SharedTables;
-class SharedWriter;
 class StoreLimit;
 
 struct IntegrationContext {

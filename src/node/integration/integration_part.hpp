@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "node/contract/control_part.hpp"
+#include "node/contract/messages.hpp"
 #include "node/contract/presence_port.hpp"
 #include "node/integration/integration.hpp"
 #include "node/integration/integration_context.hpp"

@@ -8,7 +8,7 @@
 
 #include "broker/contract/queues/backlog.hpp"
 #include "broker/contract/queues/queue_catalog.hpp"
-#include "node/contract/ports.hpp"
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
 

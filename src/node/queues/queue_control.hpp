@@ -13,6 +13,8 @@
 
 namespace meshmq::node {
 
+struct ToControlQueues;
+
 /// Thread rule: one owner.
 class QueueControl final : public ControlPart {
  public:

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "node/tables/shared_writer.hpp"
+
 namespace meshmq::node {
 
 std::uint64_t RetainedWriter::retain(const mqtt::MessagePtr& message, Now now) {

@@ -9,8 +9,8 @@
 #include "base/time.hpp"
 #include "mqtt/message.hpp"
 #include "node/contract/config.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/retained/retained_store.hpp"
-#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 

@@ -8,7 +8,7 @@
 #include "broker/contract/streams/stream_catalog.hpp"
 #include "broker/contract/streams/stream_reports.hpp"
 #include "broker/streams/stream_signals.hpp"
-#include "node/contract/messages.hpp"
+#include "node/contract/fwd.hpp"
 
 namespace meshmq::node {
 

@@ -13,6 +13,9 @@
 
 namespace meshmq::node {
 
+struct JournalChanges;
+struct ToControlStreams;
+
 /// Thread rule: one owner.
 class StreamControl final : public ControlPart {
  public:

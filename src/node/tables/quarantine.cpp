@@ -8,6 +8,7 @@
 
 #include "base/bytes.hpp"
 #include "base/hash.hpp"
+#include "node/contract/peer_frames.hpp"
 #include "node/tables/quarantine_notes.hpp"
 #include "node/tables/shared_tables.hpp"
 

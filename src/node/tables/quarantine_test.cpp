@@ -2,6 +2,7 @@
 
 #include "node/tables/quarantine.hpp"
 
+#include "node/contract/peer_frames.hpp"
 #include "node/tables/quarantine_notes.hpp"
 #include "node/testing/control_harness.hpp"
 

@@ -10,10 +10,9 @@
 
 #include "base/time.hpp"
 #include "node/contract/control_part.hpp"
-#include "node/contract/ports.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/tables/lww_rows.hpp"
 #include "node/tables/shared_tables.hpp"
-#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 
@@ -37,46 +36,20 @@ class SharedSettings final : public ControlPart {
   }
 
   /// `value` is one line. An empty value unsets the key on all nodes.
-  void put(std::string_view key, std::string_view value, const SettingAuthor& author, Now now) {
-    std::string row(value);
-    for (const std::string* part : {&author.who, &author.from, &author.node}) {
-      const std::size_t begin = row.size();
-      row += separator + *part;
-      std::replace(row.begin() + static_cast<std::ptrdiff_t>(begin) + 1, row.end(), separator, ' ');
-    }
-    writer_.write(SharedTable::settings, rows_, key, row, now);
-  }
+  void put(std::string_view key, std::string_view value, const SettingAuthor& author, Now now);
   /// Empty if the key is not set.
   std::string_view value(std::string_view key) const {
     const std::string* row = rows_.find(key);
     return row == nullptr ? std::string_view() : part_of(*row, 0);
   }
   /// Who set or unset the value; all fields are empty if that is unknown.
-  SettingAuthor author(std::string_view key) const {
-    const std::string* row = rows_.find(key);
-    if (row == nullptr) return {};
-    return {std::string(part_of(*row, 1)), std::string(part_of(*row, 2)), std::string(part_of(*row, 3))};
-  }
+  SettingAuthor author(std::string_view key) const;
   /// Sorted by key.
-  std::map<std::string, std::string> all() const {
-    std::map<std::string, std::string> values;
-    rows_.for_each_live([&](std::string_view key, std::string_view row) {
-      if (const auto value = part_of(row, 0); !value.empty()) values.emplace(key, value);
-    });
-    return values;
-  }
+  std::map<std::string, std::string> all() const;
   /// Pins have a table of their own, which earlier versions replicate but do not apply.
-  void pin(std::string_view key, std::string_view value, Now now) {
-    if (pins_.find(key) == nullptr) writer_.write(SharedTable::pins, pins_, key, value, now);
-  }
-  std::map<std::string, std::string, std::less<>> pins() const {
-    std::map<std::string, std::string, std::less<>> values;
-    pins_.for_each_live([&](std::string_view key, std::string_view row) { values.emplace(key, row); });
-    return values;
-  }
-  void write_rows(Now) override {
-    if (std::exchange(pins_changed_, false) || !changed_.empty()) ports_.settings_changed();
-  }
+  void pin(std::string_view key, std::string_view value, Now now);
+  std::map<std::string, std::string, std::less<>> pins() const;
+  void write_rows(Now) override;
   /// The keys whose values changed since the last call, including those loaded from disk.
   std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
 

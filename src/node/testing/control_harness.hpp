@@ -14,6 +14,8 @@
 #include "base/seeded_entropy.hpp"
 #include "cluster/contract/wire.hpp"
 #include "cluster/routing/route_table.hpp"
+#include "node/contract/messages.hpp"
+#include "node/contract/ports.hpp"
 #include "node/control.hpp"
 
 namespace meshmq::node {

@@ -7,7 +7,9 @@
 #include <memory>
 
 #include "base/bytes.hpp"
+#include "node/contract/ports.hpp"
 #include "node/tables/decoded_rows.hpp"
+#include "node/tables/shared_writer.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::node {

@@ -14,11 +14,10 @@
 #include "broker/observe/tracing.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
-#include "node/contract/ports.hpp"
+#include "node/contract/fwd.hpp"
 #include "node/contract/watch_limits.hpp"
 #include "node/tables/lww_rows.hpp"
 #include "node/tables/shared_tables.hpp"
-#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 

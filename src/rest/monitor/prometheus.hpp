@@ -13,6 +13,7 @@
 #include "broker/contract/streams/stream_reports.hpp"
 #include "node/control.hpp"
 #include "node/integration/status.hpp"
+#include "node/profiles.hpp"
 
 namespace meshmq::rest {
 

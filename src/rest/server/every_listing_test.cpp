@@ -9,6 +9,9 @@
 #include "admin/commands/command_table.hpp"
 #include "admin/context/context_harness.hpp"
 #include "mqtt/testing/heap_counter.hpp"
+#include "node/access/access_admin.hpp"
+#include "node/retained_and_delayed.hpp"
+#include "node/route_listing.hpp"
 #include "rest/server/api_server.hpp"
 #include "sasl/base64.hpp"
 

@@ -8,6 +8,8 @@
 
 #include "admin/commands/command_table.hpp"
 #include "admin/context/context_harness.hpp"
+#include "node/access/access_admin.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "sasl/base64.hpp"
 
 namespace meshmq::rest {

@@ -10,6 +10,7 @@
 
 #include "admin/context/bulk_requests.hpp"
 #include "admin/operations/messages.hpp"
+#include "node/contract/submissions.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/v4/subscription_changes.hpp"

@@ -2,6 +2,7 @@
 
 #include "admin/context/formats.hpp"
 #include "admin/operations/messages.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
 #include "sasl/base64.hpp"

@@ -8,6 +8,8 @@
 
 #include "admin/context/listing.hpp"
 #include "broker/observe/taps.hpp"
+#include "node/access/access_admin.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "rest/server/api_server.hpp"
 #include "sasl/base64.hpp"
 #include "topic/filter.hpp"

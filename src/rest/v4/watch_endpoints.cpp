@@ -6,6 +6,8 @@
 #include "admin/commands/watches.hpp"
 #include "admin/context/audit.hpp"
 #include "base/bytes.hpp"
+#include "node/access/access_admin.hpp"
+#include "node/watches/watches.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/contract/number.hpp"
 #include "rest/server/api_server.hpp"

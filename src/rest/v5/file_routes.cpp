@@ -4,6 +4,7 @@
 #include "admin/context/bulk.hpp"
 #include "admin/context/listing.hpp"
 #include "admin/data/backup_import.hpp"
+#include "node/watches/watches.hpp"
 #include "rest/server/redaction.hpp"
 #include "rest/v5/answers.hpp"
 #include "rest/v5/form_reader.hpp"

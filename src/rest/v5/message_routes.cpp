@@ -2,6 +2,7 @@
 
 #include "admin/context/rfc3339.hpp"
 #include "admin/operations/messages.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "rest/v5/answers.hpp"
 #include "rest/v5/routes.hpp"
 #include "sasl/base64.hpp"

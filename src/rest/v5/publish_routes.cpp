@@ -5,6 +5,8 @@
 #include "admin/context/bulk_requests.hpp"
 #include "admin/operations/messages.hpp"
 #include "node/access/access_admin.hpp"
+#include "node/contract/submissions.hpp"
+#include "node/route_listing.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/v5/answers.hpp"
 #include "rest/v5/routes.hpp"

@@ -2,6 +2,7 @@
 
 #include <set>
 #include "admin/rules/views.hpp"
+#include "node/contract/evacuation_control.hpp"
 #include "rest/v5/answers.hpp"
 #include "rest/v5/routes.hpp"
 

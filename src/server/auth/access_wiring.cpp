@@ -8,6 +8,7 @@
 #include "broker/broker.hpp"
 #include "broker/clients.hpp"
 #include "net/io/clock.hpp"
+#include "node/tables/shared_settings.hpp"
 #include "node/worker.hpp"
 #include "server/auth/group_probe.hpp"
 #include "server/control/await_orders.hpp"

@@ -15,6 +15,7 @@
 #include "mesh/mesh.hpp"
 #include "net/io/step_meter.hpp"
 #include "net/loop/worker_thread.hpp"
+#include "node/contract/ports.hpp"
 #include "node/control.hpp"
 #include "os/system_entropy.hpp"
 #include "server/system/work_pool.hpp"

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "cluster/cluster.hpp"
 #include "config/anonymous.hpp"
 
 namespace meshmq::server {

@@ -105,7 +105,7 @@ Findings NodeDiagnostics::checklist_findings() const {
       std::back_inserter(found));
   std::ranges::move(check_binding(control.access()), std::back_inserter(found));
   std::ranges::move(check_usernames(control.access(), acl_.own_rules()), std::back_inserter(found));
-  if (!control.access().cluster_view().membership().alone())
+  if (!control.alone())
     std::ranges::move(check_empty_start(conf_.current(), conf_.without_saved()), std::back_inserter(found));
   std::ranges::copy(files_.last_outcome().findings, std::back_inserter(found));
   return found;

@@ -9,6 +9,7 @@
 #include "admin/operations/messages.hpp"
 #include "net/io/step_meter.hpp"
 #include "node/backup/transfer.hpp"
+#include "node/contract/submissions.hpp"
 #include "server/management/call_audit.hpp"
 
 namespace meshmq::server {

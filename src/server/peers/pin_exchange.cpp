@@ -9,6 +9,7 @@
 #include "config/schema/schema.hpp"
 #include "net/io/clock.hpp"
 #include "node/integration/integration.hpp"
+#include "node/tables/shared_settings.hpp"
 #include "server/upgrade/advice.hpp"
 
 namespace meshmq::server {

@@ -22,6 +22,7 @@
 #include "net/loop/worker_thread.hpp"
 #include "net/routes/route_table.hpp"
 #include "net/tls/dist_tls.hpp"
+#include "node/calls/peer_calls.hpp"
 #include "node/control.hpp"
 #include "node/integration/integration.hpp"
 #include "os/resolver_thread.hpp"

@@ -5,6 +5,7 @@
 #include "net/io/clock.hpp"
 #include "net/io/thread_priority.hpp"
 #include "node/integration/integration.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "server/control/control_shell.hpp"
 
 namespace meshmq::server {

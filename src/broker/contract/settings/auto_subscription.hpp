@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "mqtt/packet.hpp"
+#include "mqtt/types.hpp"
 #include "topic/placeholders.hpp"
 
 namespace meshmq::broker {

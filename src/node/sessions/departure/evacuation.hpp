@@ -15,28 +15,13 @@
 #include "cluster/cluster.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
+#include "node/contract/evacuation_control.hpp"
 #include "node/sessions/departure/client_shedding.hpp"
 #include "node/sessions/departure/session_handover.hpp"
 #include "node/sessions/departure/session_spread.hpp"
 #include "node/sessions/moves/session_moves.hpp"
 
 namespace meshmq::node {
-
-enum class Shedding : std::uint8_t { none, evacuation, rebalancing };
-
-/// The progress of the current operation, or else of the last one.
-struct EvacuationStatus {
-  Shedding what = Shedding::none;
-  bool done = false;  ///< no client or session is left to move
-  std::size_t rate = 0;
-  WallMillis begun_at = 0;
-  std::size_t connections_at_start = 0;
-  std::size_t connections = 0;
-  std::size_t sessions = 0;
-  std::size_t sent_away = 0;                   ///< clients
-  std::size_t sessions_moved = 0;              ///< of offline clients
-  std::map<std::string, std::size_t> loads{};  ///< connections of each node, while rebalancing
-};
 
 /// Evacuation refuses new connections, disconnects clients at a rate, and then hands over the remaining
 /// sessions as a clean stop does. It lasts until an operator ends it.
@@ -46,7 +31,7 @@ struct EvacuationStatus {
 /// new clients meanwhile. No node disconnects more than its initial excess, so clients that return to the
 /// same node cause no loop. Offline sessions are evened out likewise, by SessionSpread. It ends when no node
 /// sheds any more, or nothing has changed for a while. Thread rule: one owner.
-class Evacuation final : public ControlPart {
+class Evacuation final : public ControlPart, public EvacuationControl {
  public:
   static constexpr Duration report_interval = std::chrono::seconds(1);
   /// The load must stay balanced this long.
@@ -58,13 +43,10 @@ class Evacuation final : public ControlPart {
   Evacuation(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, SessionMoves& moves,
              Logger log);
 
-  /// `rate` 0: cluster.evacuation_rate. Refused if no other node could serve the clients, or an operation is
-  /// running.
-  Result<void> evacuate(std::size_t rate, Now now);
-  Result<void> rebalance(std::size_t rate, Now now);
-  /// False: no such operation was running. Rebalancing ends on all nodes.
-  bool stop(Shedding what);
-  EvacuationStatus status() const;
+  Result<void> evacuate(std::size_t rate, Now now) override;
+  Result<void> rebalance(std::size_t rate, Now now) override;
+  bool stop(Shedding what) override;
+  EvacuationStatus status() const override;
   /// While rebalancing: this node has too many clients and takes no new ones.
   bool refuses_clients() const { return sheds_; }
   SessionSpread& spread() { return spread_; }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "node/contract/peer_frames.hpp"
+
 namespace meshmq::node {
 
 bool GroupDrain::any_groups() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/bytes.hpp"
+#include "node/contract/peer_frames.hpp"
 
 namespace meshmq::node {
 

@@ -8,6 +8,7 @@
 #include "base/bytes.hpp"
 #include "base/coverage_marks.hpp"
 #include "node/contract/flush_barrier.hpp"
+#include "node/contract/peer_frames.hpp"
 
 namespace meshmq::node {
 
