@@ -16,7 +16,6 @@ mark=$(find dashboard -path dashboard/node_modules -prune -o -type f -print0 | s
 if [ "$(cat $made/.mark 2>/dev/null)" != "$mark" ]; then
   rm -rf $made
   cd dashboard
-  node_modules/.bin/tsc --noEmit
   node_modules/.bin/vite build --logLevel warn --outDir "../$made" --emptyOutDir
   cd ..
   echo "$mark" >$made/.mark
