@@ -6,12 +6,15 @@ that it names under DEPS, directly or through them. The simulator runs the pure 
 
 Large rooms are divided, `src/node/wills`: the second table of docs/architecture.md names for each part which
 neighbours it may include. Files of the room itself join its parts and may see all of them; so may tests.
+
+header_budgets.py limits what the management modules reach indirectly.
 """
 
 import pathlib
 import re
 import sys
 
+import header_budgets
 from sources import ROOT, files, inner_rooms, rooms
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
@@ -110,6 +113,18 @@ def file_problems(source, layers, inner, modules):
             yield room_problem(path, target, layers, modules)
 
 
+def budget_problems() -> list[str]:
+    paths = {p.relative_to("src").as_posix(): p for p in files(".cpp", ".hpp", ".inc") if p.parts[0] == "src"}
+    texts = {name: (ROOT / path).read_text() for name, path in paths.items() if not is_test(path)}
+    includes = {name: INCLUDE.findall(text) for name, text in texts.items()}
+    lines = {name: text.count("\n") for name, text in texts.items()}
+    problems: list[str] = []
+    for module in header_budgets.BUDGETS:
+        sources = [name for name in texts if name.startswith(f"{module}/") and name.endswith(".cpp")]
+        problems += header_budgets.module_problems(module, sources, includes, lines)
+    return problems
+
+
 def main():
     layers, inner, modules = rooms(), inner_rooms(), declared_modules()
     problems = [f"docs/architecture.md: src/{name} has a circular dependency" for name in circles(inner)]
@@ -119,6 +134,7 @@ def main():
     for path in files(".cpp", ".hpp"):
         if path.parts[0] in ("src", "sim"):
             problems += filter(None, file_problems(path, layers, inner, modules))
+    problems += budget_problems()
     print("\n".join(sorted(set(problems))) or "no layering violations")
     return 1 if problems else 0
 
