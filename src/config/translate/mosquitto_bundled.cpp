@@ -8,6 +8,8 @@ namespace meshmq::config {
 
 namespace {
 
+constexpr std::string_view file_options[] = {"password_file", "acl_file"};
+
 bool is_bundled(const MosquittoLine& plugin, std::string_view name) {
   const std::string file = plugin.value.substr(plugin.value.find_last_of("/\\ \t") + 1);
   return file.starts_with(fmt::format("mosquitto_{}.", name));
@@ -27,7 +29,7 @@ void drop_harmless_plugins(MosquittoConf& conf, std::vector<MosquittoLine>& plug
   }
 }
 
-/// mosquitto consults the options after all plugins, so only the last plugins can become options.
+/// mosquitto consults a listener's options after its plugins, so only the last plugins can become options.
 void replace_file_plugins(const MosquittoConf& conf, std::vector<MosquittoLine>& plugins,
                           MosquittoOptions& access) {
   for (; !plugins.empty(); plugins.pop_back()) {
@@ -37,6 +39,15 @@ void replace_file_plugins(const MosquittoConf& conf, std::vector<MosquittoLine>&
     const std::string file = options->second.value(word);
     if (file.empty() || (access.find(word) != nullptr && access.value(word) != file)) return;
     access.set(*options->second.find(word));
+  }
+}
+
+/// mosquitto consults the global files before a listener's own plugins, which MeshMQ cannot do. Listed as
+/// plugins, these files close the listener.
+void list_global_files_first(const MosquittoConf& conf, std::vector<MosquittoLine>& plugins) {
+  if (plugins.size() <= conf.plugins.size()) return;
+  for (const std::string_view word : file_options) {
+    if (const MosquittoLine* file = conf.options.find(word)) plugins.insert(plugins.begin(), *file);
   }
 }
 
@@ -57,7 +68,7 @@ void drop_api_listeners(MosquittoConf& conf, std::vector<std::string>& notes) {
 }  // namespace
 
 std::string_view file_option_of(const MosquittoLine& plugin) {
-  for (const std::string_view word : {"password_file", "acl_file"}) {
+  for (const std::string_view word : file_options) {
     if (is_bundled(plugin, word)) return word;
   }
   return {};
@@ -74,6 +85,7 @@ void resolve_bundled(MosquittoConf& conf, std::vector<std::string>& notes) {
   for (MosquittoListener& listener : conf.listeners) {
     listener.plugins.insert(listener.plugins.begin(), conf.plugins.begin(), conf.plugins.end());
     replace_file_plugins(conf, listener.plugins, listener.options);
+    list_global_files_first(conf, listener.plugins);
   }
   conf.plugins.clear();
 }

@@ -201,6 +201,7 @@ class MosquittoReader {
     }
     if (std::any_of(result_.listeners.begin(), result_.listeners.end(), has_own_anonymous_setting))
       separate();
+    for (MosquittoListener& listener : result_.listeners) sort_as_loaded(listener.plugins);
     return std::move(result_);
   }
 
@@ -208,6 +209,13 @@ class MosquittoReader {
   /// The word of mosquitto 2.1, which counts before that of the broker.
   static bool has_own_anonymous_setting(const MosquittoListener& listener) {
     return listener.options.find("listener_allow_anonymous") != nullptr;
+  }
+
+  /// mosquitto consults a listener's plugins in the order in which it loads them, whatever `plugin_use` says.
+  void sort_as_loaded(std::vector<MosquittoLine>& plugins) const {
+    std::ranges::stable_sort(plugins, {}, [this](const MosquittoLine& plugin) {
+      return std::ranges::find(load_order_, plugin.origin) - load_order_.begin();
+    });
   }
 
   /// As if each listener had said all of it.
@@ -278,8 +286,7 @@ class MosquittoReader {
     if (line.word == "per_listener_settings") return set_per_listener(line);
     if (line.word == "plugin" || line.word == "auth_plugin" || line.word == "global_plugin")
       return add_plugin(line);
-    if (line.word == "plugin_use")
-      return listener().plugins.push_back(loaded_.contains(line.value) ? loaded_.at(line.value) : line);
+    if (line.word == "plugin_use") return use_plugin(line);
     const std::string_view word = line.word == "maximum_qos" ? "max_qos" : std::string_view(line.word);
     const auto* option = std::find_if(std::begin(mosquitto_options), std::end(mosquitto_options),
                                       [&](const Option& one) { return one.word == word; });
@@ -288,14 +295,20 @@ class MosquittoReader {
   }
 
   void add_plugin(const MosquittoLine& line) {
-    plugin_ = line.origin;
+    plugin_ = load_order_.emplace_back(line.origin);
     (result_.per_listener && line.word != "global_plugin" ? listener().plugins : result_.plugins)
         .push_back(line);
   }
 
+  /// Options that follow `plugin_use` belong to the plugin that it names.
+  void use_plugin(const MosquittoLine& line) {
+    const auto loaded = loaded_.find(line.value);
+    plugin_ = listener().plugins.emplace_back(loaded != loaded_.end() ? loaded->second : line).origin;
+  }
+
   void add_to_plugin(MosquittoLine line) {
     if (line.word == "plugin_load") {
-      plugin_ = line.origin;
+      plugin_ = load_order_.emplace_back(line.origin);
       loaded_[std::string(first_word(line.value))] = line;
       return;
     }
@@ -381,6 +394,7 @@ class MosquittoReader {
   bool local_only_ = true;
   std::string plugin_;                           ///< the origin of the last one
   std::map<std::string, MosquittoLine> loaded_;  ///< `plugin_load`, by name
+  std::vector<std::string> load_order_;          ///< the origins of all plugins
 };
 
 }  // namespace

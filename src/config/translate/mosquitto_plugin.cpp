@@ -35,6 +35,10 @@ PluginSettings translate_dynamic_security(const MosquittoLine& plugin, const Mos
 
 PluginSettings translate_plugin(const MosquittoConf& conf, const MosquittoLine& plugin,
                                 const ReadText& read) {
+  if (plugin.word == "password_file" || plugin.word == "acl_file")
+    return {.obstacle =
+                "mosquitto consults this global file before the listener's plugins; load the plugin "
+                "with `global_plugin`, or remove the file"};
   const auto found = conf.plugin_options.find(plugin.origin);
   const MosquittoOptions options = found == conf.plugin_options.end() ? MosquittoOptions() : found->second;
   const std::string file = plugin.value.substr(plugin.value.find_last_of("/\\") + 1);
