@@ -139,7 +139,7 @@ MESHMQ_COUNTER(rate_limit_conn_bytes_in, "rate_limit.conn_bytes_in",
 MESHMQ_COUNTER(rate_limit_conn_messages_in, "rate_limit.conn_messages_in",
                "Times that a client was throttled by rate_limit.conn_messages_in")
 MESHMQ_COUNTER(rate_limit_inflated_bytes, "rate_limit.inflated_bytes",
-               "Times that a client was paused because rules decompressed a MiB of its messages")
+               "Times that a client was paused because rules decompressed its messages at an extreme ratio")
 // See node::ReplayBackpressure.
 MESHMQ_COUNTER(replays_deferred, "replays.deferred",
                "Replays of buffered messages that waited for a congested link to another node")

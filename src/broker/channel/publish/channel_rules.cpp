@@ -49,7 +49,7 @@ void Publishing::apply_rules(const mqtt::Message& message, const Entry& entry, P
   rules.inflated_bytes = 0;
   if (rules.evaluate(publish_event(message, entry.client(message)), outputs_)) result.matched = true;
   if (rules.inflated_bytes != 0 && entry.publisher != nullptr) [[unlikely]]
-    pacing_.charge_inflated(*entry.publisher, rules.inflated_bytes, now);
+    pacing_.charge_inflated(*entry.publisher, message.payload().size(), rules.inflated_bytes, now);
   if (outputs_.empty()) return;
   add_result(result, emit(outputs_, token, now, message.will() != mqtt::WillKind::none));
   outputs_.clear();

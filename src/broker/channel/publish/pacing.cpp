@@ -19,11 +19,13 @@ void Pacing::pause(Channel& channel, Now now, Duration length) {
                  {channel.conn, channel.generation, until});
 }
 
-void Pacing::charge_inflated(const Session& publisher, std::size_t bytes, Now now) {
+void Pacing::charge_inflated(const Session& publisher, std::size_t sent, std::size_t inflated, Now now) {
   Channel* channel = publisher.online ? world_.channels.find(publisher.conn) : nullptr;
   if (channel == nullptr) return;
-  on_inflated(*channel, bytes, now);
-  const auto mebibytes = static_cast<int>((inflated_[channel->conn.value] += bytes) >> 20);
+  on_inflated(*channel, inflated, now);
+  if (inflated <= sent * ordinary_ratio) return;
+  const std::size_t excess = inflated - sent * ordinary_ratio;
+  const auto mebibytes = static_cast<int>((inflated_[channel->conn.value] += excess) >> 20);
   if (mebibytes == 0) return;
   inflated_.erase(channel->conn.value);
   ++world_.metrics.rate_limit_inflated_bytes;

@@ -24,9 +24,10 @@ class Pacing {
   void slow_down(std::string_view client_id, Now now);
   /// Under memory pressure: records the bytes that this client has published.
   void count(Channel& channel, std::size_t bytes, Now now);
-  /// A rule has decompressed a message of this client. Each MiB within a tick costs it one `pause_time`.
-  void charge_inflated(const Session& publisher, std::size_t bytes, Now now);
-  /// Charges those bytes to the client's rate limit.
+  /// A rule has decompressed a payload of this client from `sent` to `inflated` bytes. Each MiB beyond
+  /// `ordinary_ratio` within a tick costs the client one `pause_time`.
+  void charge_inflated(const Session& publisher, std::size_t sent, std::size_t inflated, Now now);
+  /// Charges all inflated bytes to the client's rate limit.
   std::function<void(const Channel&, std::size_t bytes, Now)> on_inflated;
   /// Pauses reading from the client, unless it is paused already.
   void pause(Channel& channel, Now now, Duration length = pause_time);
@@ -35,6 +36,8 @@ class Pacing {
 
  private:
   static constexpr Duration pause_time{100};
+  /// Batches of readings compress by less. Up to this ratio, the network limits the work of a client.
+  static constexpr std::size_t ordinary_ratio = 64;
 
   struct Paused {
     ConnId conn;
