@@ -18,6 +18,7 @@ add_custom_command(
   COMMAND ${GNU_LINKER} -r ${extract} ${SODIUM_ARCHIVE} -o ${object}
   COMMAND ${CMAKE_OBJCOPY} ${keep} --redefine-sym mmap=meshmq_sodium_map --redefine-sym munmap=meshmq_sodium_unmap
           ${object}
+  COMMAND ${CMAKE_COMMAND} -DNM=${CMAKE_NM} -DOBJECT=${object} -P ${CMAKE_CURRENT_LIST_DIR}/CheckSodium.cmake
   DEPENDS ${SODIUM_ARCHIVE}
   VERBATIM)
 add_library(meshmq_sodium STATIC ${CMAKE_SOURCE_DIR}/cmake/sodium_memory.cpp ${object})
