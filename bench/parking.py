@@ -8,6 +8,7 @@ many      the CPU time to declare and show a queue, beside one and beside 1,000
 """
 
 import argparse
+import asyncio
 import contextlib
 import json
 import pathlib
@@ -15,15 +16,34 @@ import socket
 import struct
 import subprocess
 import tempfile
+import threading
 import time
 from collections.abc import Iterator
 
 from brokers import BenchError, MeshNode, free_port, wait_until
 from restart import ROOT, packet, publish_all, text
-from sink_latency import delayed
 from sinks import Program, start_servers
 
 KEYS = 100
+
+
+def delayed(target: int, rtt: float) -> int:
+    """The port of a proxy for `target`."""
+    loop, port = asyncio.new_event_loop(), free_port()
+
+    async def copy(source: asyncio.StreamReader, to: asyncio.StreamWriter) -> None:
+        with contextlib.suppress(OSError):
+            while data := await source.read(1 << 20):
+                loop.call_later(rtt / 2, to.write, data)
+        loop.call_later(rtt, to.close)
+
+    async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        far_reader, far_writer = await asyncio.open_connection("127.0.0.1", target)
+        await asyncio.gather(copy(reader, far_writer), copy(far_reader, writer))
+
+    loop.run_until_complete(asyncio.start_server(serve, "127.0.0.1", port))
+    threading.Thread(target=loop.run_forever, daemon=True).start()
+    return port
 
 
 @contextlib.contextmanager
