@@ -10,6 +10,8 @@ import sys
 from sources import ROOT, code_of, files, rooms
 
 FILE_LINES_MAX = 600
+# Room for the methods of one class, whose size checks/check_class_sizes.py limits.
+CLASS_FILE_LINES_MAX = 1000
 FUNCTION_LINES_MAX = 70
 LINE_COLUMNS_MAX = {".cpp": 110, ".hpp": 110}  # others: 120
 PURE_MAX = 3
@@ -108,8 +110,10 @@ def check_text(path, text):
     lines = text.split("\n")
     code = path.suffix in (".cpp", ".hpp", ".py", ".sh", ".mjs")
     columns_max = LINE_COLUMNS_MAX.get(path.suffix, 120)
-    if code and len(lines) - 1 > FILE_LINES_MAX:
-        yield len(lines) - 1, f"file of {len(lines) - 1} lines; the limit is {FILE_LINES_MAX}"
+    has_methods = path.parts[0] == "src" and path.suffix == ".cpp" and not path.stem.endswith("_test")
+    lines_max = CLASS_FILE_LINES_MAX if has_methods else FILE_LINES_MAX
+    if code and len(lines) - 1 > lines_max:
+        yield len(lines) - 1, f"file of {len(lines) - 1} lines; the limit is {lines_max}"
     for number, line in enumerate(lines, 1):
         if code and len(line) > columns_max:
             yield number, f"line of {len(line)} columns; the limit is {columns_max}"
