@@ -20,6 +20,7 @@ EARLIER = pathlib.Path(os.environ["MESHMQ_EARLIER_BIN"])
 VERSION = subprocess.check_output([EARLIER / "meshmq", "version"], text=True).split()[-1]
 FROM_0_1, BEFORE_0_3 = VERSION.startswith("0.1."), VERSION.startswith(("0.1.", "0.2."))
 BEFORE_0_4 = BEFORE_0_3 or VERSION.startswith("0.3.")
+BEFORE_0_5 = BEFORE_0_4 or VERSION.startswith("0.4.")
 only_from_0_1 = unittest.skipUnless(FROM_0_1, "concerns a feature that only 0.1 lacks")
 only_before_0_3 = unittest.skipUnless(BEFORE_0_3, "concerns a feature that 0.3 has")
 

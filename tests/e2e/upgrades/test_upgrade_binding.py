@@ -1,12 +1,15 @@
 """auth.bind_sessions and previews beside a node of an earlier release."""
 
+import unittest
+
 from access.test_session_binding import OWNER, attempt, leave_backlog
 from harness import BIN, main, wait_running
 from support.findings import cleared, found
 from support.key_rows import DENIED
-from upgrades.test_upgrade import EARLIER, MixedCluster
+from upgrades.test_upgrade import BEFORE_0_5, EARLIER, MixedCluster
 
 
+@unittest.skipUnless(BEFORE_0_5, "later releases bind sessions and have previews")
 class Binding(MixedCluster):
     def test_the_owner_is_not_locked_out_and_doctor_names_the_older_node(self):
         old, new = nodes = self.cluster_of([EARLIER, BIN], {})

@@ -5,7 +5,7 @@ import unittest
 from harness import BIN, eventually_equal, main, wait_running
 from support.sink_servers import GOOD, WebServer, create_sink
 from support.sink_situations import wait_figure
-from upgrades.test_upgrade import BEFORE_0_4, EARLIER, FROM_0_1, MixedCluster, only_before_0_3
+from upgrades.test_upgrade import BEFORE_0_4, BEFORE_0_5, EARLIER, FROM_0_1, MixedCluster, only_before_0_3
 
 DEVICES = [f"device{number}" for number in range(8)]
 
@@ -75,6 +75,7 @@ class SinkBacklog(MixedCluster):
         refused = node.ctl("resources", "create", "web_hook", "-c", config, code=1)
         self.assertRegex(refused.out + refused.err, "ordering_key: .* upgrade all members first")
 
+    @unittest.skipUnless(BEFORE_0_5, "0.5 has these settings")
     def test_retry_limits_that_an_older_member_would_not_honor_are_refused(self):
         node, older = self.cluster_of([BIN, EARLIER], {})
         config = '{"url": "http://127.0.0.1:1", "give_up_after": "1m"}'

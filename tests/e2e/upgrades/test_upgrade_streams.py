@@ -4,10 +4,10 @@ import unittest
 
 from harness import BIN, main, wait_running
 from upgrades.test_pins import meshmq
-from upgrades.test_upgrade import BEFORE_0_4, EARLIER, FROM_0_1, VERSION, MixedCluster
+from upgrades.test_upgrade import BEFORE_0_5, EARLIER, FROM_0_1, VERSION, MixedCluster
 
 
-@unittest.skipUnless(BEFORE_0_4 or VERSION.startswith("0.4."), "later releases have streams")
+@unittest.skipUnless(BEFORE_0_5, "later releases have streams")
 class Streams(MixedCluster):
     def test_streams_need_all_members_and_must_go_before_a_downgrade(self):
         first, second = nodes = self.cluster_of([BIN, EARLIER], {})
