@@ -14,7 +14,8 @@ from upgrades.test_earlier_queues import resume
 from upgrades.test_pins import meshmq
 
 E2E = pathlib.Path(__file__).resolve().parents[1]
-NOTES = (E2E / "../../docs/operate/upgrade-notes.md").read_text().partition("## From 0.1 to")[0]
+PAGES = [E2E / f"../../docs/{folder}/upgrade-notes.md" for folder in ("operate", "archive")]
+NOTES = "".join(page.read_text() for page in PAGES).partition("## From 0.1 to")[0]
 REMEDIES = set(re.findall(r"^\| .* \| (.+) \|$", NOTES, re.MULTILINE)) - {"What to do", "Pin"}
 # These ask nothing of the broker.
 PROCEDURES = {"Rotate these secrets.", "Adjust alerts on the log.", "Pause the changes."}
