@@ -19,6 +19,6 @@ set(exhaustive
     late_wills partition_identity pause_minority_members queue_surplus readiness reserve_recovery return_order
     recovery short_disks slow_replay store_costs
     # The longer procedures of the manual
-    manual_procedures production_cluster)
+    manual_procedures production_cluster task_pages)
 list(TRANSFORM exhaustive PREPEND e2e.)
 set_property(TEST ${exhaustive} APPEND PROPERTY LABELS exhaustive)
