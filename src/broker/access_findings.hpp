@@ -36,14 +36,14 @@ struct AccessFindings {
 
   std::size_t clients = 0;
   std::size_t subscriptions = 0;
-  /// Subscriptions on which only a backend, or the client's next login, can decide.
+  /// Subscriptions that cannot be judged until a backend responds or their client logs in again.
   std::size_t unchecked = 0;
   std::size_t resumed = 0;
   std::size_t suspended = 0;       ///< all that are suspended afterwards, also outside the review's scope
   std::size_t pending_logins = 0;  ///< clients that are being authenticated again
   bool is_provisional = false;     ///< some clients are still waiting for their new rights
   std::vector<std::string> examples{};
-  std::shared_ptr<std::vector<Login>> logins{};  ///< see ReviewOptions::lists_logins
+  std::shared_ptr<std::vector<Login>> logins{};  ///< see ReviewMode::list_logins
 
   bool any() const { return clients + subscriptions > 0; }
   void add(const AccessFindings& other) {
@@ -83,24 +83,32 @@ struct ListenerPolicy {
   bool requires_certificate = false;
 };
 
-/// Unless there is a `candidate`, suspended subscriptions that are allowed again resume.
+/// What a review does about the clients and subscriptions that the policy denies. In the modes report,
+/// suspend and remove, suspended subscriptions that are allowed again resume.
+enum class ReviewMode : std::uint8_t {
+  list_logins,  ///< only lists the logins, which the control thread judges before the next pass
+  preview,      ///< counts them under a candidate policy, and changes nothing
+  report,       ///< counts them
+  suspend,      ///< auth.revocation = enforce
+  remove,       ///< `auth revoke`
+};
+
 struct ReviewOptions {
-  bool removes = false;                                ///< `auth revoke`
-  bool suspends = false;                               ///< auth.revocation = enforce
-  std::shared_ptr<const AccessCandidate> candidate{};  ///< for a preview
+  ReviewMode mode = ReviewMode::report;
+  std::shared_ptr<const AccessCandidate> candidate{};  ///< the policy of a preview
   std::shared_ptr<const Config> candidate_zones{};     ///< its settings for logins; nullptr: the current ones
   ReviewScope scope{};
   bool skips_idle_workers = false;  ///< those without connections and suspended subscriptions
   /// Rights depend on more than the tables and the file in their default order.
   bool has_acl_backends = false;
-  /// The pass only lists the logins, for the control thread to judge. The next pass gets the result.
-  bool lists_logins = false;
   std::map<std::string, DeniedLogin, std::less<>> denied_logins{};  ///< by client ID
   /// Backends may now decide otherwise on the logins up to this time.
   std::optional<TimePoint> logins_changed_at{};
   std::map<std::uint16_t, ListenerPolicy> listeners{};  ///< by current or former port
   /// Why the current files of its listener reject a credential, as a literal; empty if they do not.
   std::function<std::string_view(const TlsCredential&)> tls_denial{};
+
+  bool enforces() const { return mode == ReviewMode::suspend || mode == ReviewMode::remove; }
 };
 
 }  // namespace meshmq::broker

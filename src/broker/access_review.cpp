@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
 #include "base/printable.hpp"
 #include "broker/channel/authorizing.hpp"
 #include "broker/channel/subscribe/session_acl.hpp"
@@ -46,9 +47,11 @@ std::string_view listener_denial(const ReviewOptions& options, const Channel& ch
 AccessReview::AccessReview(World& world, Closing& closing, SessionLife& life, Authorizing& authorizing,
                            ReviewOptions options)
     : world_(world), closing_(closing), life_(life), authorizing_(authorizing), options_(std::move(options)) {
+  MESHMQ_ASSERT(is(ReviewMode::list_logins) || is(ReviewMode::preview) == (options_.candidate != nullptr),
+                "only a preview has a candidate");
   world.local_rules_suffice = !options_.has_acl_backends;
-  if (options_.suspends || options_.lists_logins) phase_ = Phase::connected;
-  if (options_.lists_logins) findings_.logins = std::make_shared<std::vector<Login>>();
+  if (is(ReviewMode::suspend) || is(ReviewMode::list_logins)) phase_ = Phase::connected;
+  if (is(ReviewMode::list_logins)) findings_.logins = std::make_shared<std::vector<Login>>();
   ReviewScope& scope = options_.scope;
   if (options_.skips_idle_workers && world.connected_count + world.sessions.suspended_count() == 0)
     scope = {.all = false};
@@ -75,7 +78,7 @@ bool AccessReview::advance(Budget& budget, Now now) {
     budget.spend(1);
     const Session& session = *world_.sessions.find(next_);
     if (!session.listed || phase_ == (session.online ? Phase::offline : Phase::connected)) continue;
-    if (options_.lists_logins) {
+    if (is(ReviewMode::list_logins)) {
       list_login(*world_.channels.find(session.conn));
       continue;
     }
@@ -86,7 +89,7 @@ bool AccessReview::advance(Budget& budget, Now now) {
     if (!done) return false;
   }
   findings_.suspended = world_.sessions.suspended_count();
-  if (phase_ != Phase::connected || options_.lists_logins) return true;
+  if (phase_ != Phase::connected || is(ReviewMode::list_logins)) return true;
   phase_ = Phase::offline;
   next_ = begun_ = std::string();
   return advance(budget, now);
@@ -117,24 +120,25 @@ bool AccessReview::visit(Budget& budget, Now now) {
     findings_.unchecked += session->subscription_count();
     return true;
   }
-  // A backend's rules for this client have changed. Until it returns, its session queues as after a restart.
-  if (options_.suspends && !options_.scope.all && !session->online && !session->has_local_rights &&
-      session->view)
-    session->view->filter.reset();
+  // The delivery filter of this offline session has a backend's outdated rules. Without the filter, the
+  // session queues all messages, and they are checked when its client returns.
+  if (is(ReviewMode::suspend) && !options_.scope.all && !session->online &&
+      !session->access.has_local_rights() && session->extras)
+    session->extras->view.filter.reset();
   if (!world_.checks->advance(*session, check_, budget, now)) return false;
   findings_.add({.subscriptions = check_.denied,
                  .unchecked = check_.unchecked,
                  .resumed = check_.resumed,
                  .is_provisional = Judge(world_, *session).awaits_rights()});
-  if (session->online && !options_.candidate) renew_login(*world_.channels.find(session->conn), now);
+  if (session->online && !is(ReviewMode::preview)) renew_login(*world_.channels.find(session->conn), now);
   return true;
 }
 
 SubscriptionCheck AccessReview::new_check() {
   SubscriptionCheck check;
-  if (options_.suspends) check.action = SubscriptionCheck::Action::suspend;
-  if (options_.removes) check.action = SubscriptionCheck::Action::remove;
-  if (options_.candidate) check.action = SubscriptionCheck::Action::preview;
+  if (is(ReviewMode::suspend)) check.action = SubscriptionCheck::Action::suspend;
+  if (is(ReviewMode::remove)) check.action = SubscriptionCheck::Action::remove;
+  if (is(ReviewMode::preview)) check.action = SubscriptionCheck::Action::preview;
   check.on_denied = [this](const Session& session, std::string_view filter, mqtt::QoS) {
     note(session, fmt::format("the ACL denies its subscription to '{}'", shortened(filter, 200)));
   };
@@ -190,34 +194,35 @@ void AccessReview::check_login(Session& session, Now now) {
   std::string_view denial = channel == nullptr ? std::string_view() : login_denial(*channel);
   if (session.will && Judge(world_, session).will() == Judgment::denied) {
     denial = "the ACL denies its will";
-    if (enforces()) life_.drop_will(session);
+    if (options_.enforces()) life_.drop_will(session);
   }
   if (denial.empty()) return;
   ++findings_.clients;
   note(session, denial);
-  if (!enforces() || channel == nullptr) return;
+  if (!options_.enforces() || channel == nullptr) return;
   // Rewritten subscriptions are never suspended, and must not outlast the login that made them.
-  if (options_.removes || world_.config.rewrite_subscribe != nullptr) session.revocation_pending = true;
+  if (is(ReviewMode::remove) || world_.config.rewrite_subscribe != nullptr)
+    session.access.apply(AccessEvent::revocation_deferred);
   closing_.close(*channel, CloseReason::not_authorized, mqtt::ReasonCode::not_authorized, now, {},
                  fmt::format("access revoked: {}", denial));
 }
 
 void AccessReview::renew_login(Channel& channel, Now now) {
-  // A connection keeps its acl_nomatch, so only the next one can get these subscriptions back.
+  // A connection keeps the acl_nomatch that it began with, so only a new one can resume these subscriptions.
   if (channel.session->suspended_count() != 0 && !channel.zone->acl_nomatch_allow &&
       zone_for(channel).acl_nomatch_allow) {
     return closing_.close(channel, CloseReason::kicked, mqtt::ReasonCode::administrative_action, now, {},
                           "it has suspended subscriptions, and connected while acl_nomatch was deny");
   }
   const CachedAuthorization* cached_auth = authorization_of(channel);
-  if (!enforces() || !options_.logins_changed_at || cached_auth == nullptr) return;
+  if (!options_.enforces() || !options_.logins_changed_at || cached_auth == nullptr) return;
   const Rights& rights = cached_auth->rights;
   // A client that stays after its token has expired has no rights left to lose.
   if (!rights.reviewable || rights.checked_at > *options_.logins_changed_at ||
       (rights.until && *rights.until <= now.wall))
     return;
   ++findings_.pending_logins;
-  authorizing_.check_login_again(channel, /*is_automatic=*/!options_.removes, now);
+  authorizing_.check_login_again(channel, /*is_automatic=*/is(ReviewMode::suspend), now);
 }
 
 void AccessReview::note(const Session& session, std::string_view what) {

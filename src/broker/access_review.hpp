@@ -28,15 +28,15 @@ class AccessReview {
   /// Enforcement visits the connected clients first, because only they can receive anything.
   enum class Phase : std::uint8_t { all, connected, offline };
 
-  bool enforces() const { return options_.removes || options_.suspends; }
-  /// Sets `next_` to the first session of the scope from there on. False: there is none.
+  bool is(ReviewMode mode) const { return options_.mode == mode; }
+  /// Advances `next_` to the first client ID in the scope that has a session. False: there is none.
   bool find_next();
   void list_login(const Channel& channel);
   /// False: the session needs another slice.
   bool visit(Budget& budget, Now now);
   /// The zone that the client would get now.
   const Config& zone_for(const Channel& channel) const;
-  /// Why the client would not get the same connection again; empty if only a backend could tell.
+  /// Why the client could not connect again with the same rights; empty if no local rule says so.
   std::string_view login_denial(const Channel& channel) const;
   std::string_view candidate_denial(const Channel& channel) const;
   void check_login(Session& session, Now now);
@@ -48,7 +48,7 @@ class AccessReview {
   Closing& closing_;
   SessionLife& life_;
   Authorizing& authorizing_;
-  ReviewOptions options_;  ///< its scope has no user names
+  ReviewOptions options_;  ///< the user names of its scope are replaced by client IDs
   Phase phase_ = Phase::all;
   AccessFindings findings_;
   std::string next_;

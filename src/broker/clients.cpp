@@ -37,7 +37,7 @@ ClientInfo describe(const World& world, const Session& session) {
                   .version = session.version,
                   .bridge = session.bridge,
                   .zone = world.zones.index_of(zone),
-                  .mountpoint = session.view ? session.view->mountpoint : std::string(),
+                  .mountpoint = std::string(session.mountpoint()),
                   .subscriptions_max = zone.subscriptions_max,
                   .inflight_max = session.inflight.window(),
                   .awaiting_rel_max = zone.awaiting_rel_max,
@@ -264,7 +264,7 @@ void Clients::review(std::string_view client_id, Review judge, Now now) {
 }
 
 void Clients::review_access(ReviewOptions options, Now now, std::function<void(const AccessFindings&)> done) {
-  const bool removes = (options.removes || options.suspends) && !options.lists_logins;
+  const bool removes = options.enforces();
   const auto pass = std::make_shared<AccessReview>(world_, closing_, life_, authorizing_, std::move(options));
   const auto report = [pass, done = std::move(done)](Now) { done(pass->findings()); };
   const Jobs::Step step = followed_by(std::bind_front(&AccessReview::advance, pass), report);

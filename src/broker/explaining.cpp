@@ -153,8 +153,8 @@ bool Explaining::say_subscriptions(Session& session, const ExplainQuestion& ques
   if (matched.filters.empty()) {
     std::string text = fmt::format("none of its {} subscriptions matches '{}'", session.subscription_count(),
                                    question.topic);
-    if (session.view && !session.view->mountpoint.empty())
-      text += fmt::format("; they are prefixed with '{}' (zone.*.mountpoint)", session.view->mountpoint);
+    if (!session.mountpoint().empty())
+      text += fmt::format("; they are prefixed with '{}' (zone.*.mountpoint)", session.mountpoint());
     add("subscription", false, text + why_unsubscribed(session, question));
     return false;
   }
@@ -192,9 +192,9 @@ std::string Explaining::why_unsubscribed(const Session& session, const ExplainQu
 }
 
 bool Explaining::passes_filter(Session& session, std::string_view topic, Now now) {
-  if (!session.view || !session.view->filter) return true;
-  topic.remove_prefix(session.view->hidden(topic));
-  if (session.view->filter->allows(session, topic)) return true;
+  if (!session.extras || !session.extras->view.filter) return true;
+  topic.remove_prefix(session.extras->view.hidden(topic));
+  if (session.extras->view.filter->allows(session, topic)) return true;
   std::string why = "the rules of its last connection";
   if (session.zone->acl_filter_delivery) why += ", acl_filter_delivery";
   if (session.online) {
@@ -229,8 +229,7 @@ void Explaining::say_access(Session& session, const Matched& matched, Now now) {
   for (const std::string& filter : matched.filters) {
     const auto shared = topic::parse_shared(filter);
     std::string_view own = shared ? shared->filter : filter;
-    if (session.view && own.starts_with(session.view->mountpoint))
-      own.remove_prefix(session.view->mountpoint.size());
+    if (own.starts_with(session.mountpoint())) own.remove_prefix(session.mountpoint().size());
     const auto [allowed, why] =
         world_.access.explain(*channel, AclAction::subscribe, own, {matched.qos}, now);
     if (allowed && authorization_of(*channel) != nullptr)

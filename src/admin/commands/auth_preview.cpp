@@ -25,7 +25,8 @@ auto no_preview() {
 }
 
 broker::ReviewOptions previewing(broker::AccessCandidate candidate) {
-  return {.candidate = std::make_shared<const broker::AccessCandidate>(std::move(candidate))};
+  return {.mode = broker::ReviewMode::preview,
+          .candidate = std::make_shared<const broker::AccessCandidate>(std::move(candidate))};
 }
 
 broker::AclWho client_named(bool by_client_id, const std::string& name) {

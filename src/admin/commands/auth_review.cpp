@@ -23,8 +23,8 @@ Json findings_json(const std::string& node, const broker::AccessFindings& found,
 }
 
 void review_here(Context& context, const Call& call, const broker::ReviewOptions& options) {
-  const char* fate = options.removes ? "were removed" : "are no longer allowed";
-  if (options.candidate) fate = "would no longer be allowed";
+  const char* fate = options.mode == broker::ReviewMode::remove ? "were removed" : "are no longer allowed";
+  if (options.mode == broker::ReviewMode::preview) fate = "would no longer be allowed";
   context.access->review(options, [call, fate, node = context.name](const broker::AccessFindings& found) {
     std::string text = fmt::format("{}: {} clients and {} subscriptions {}\n", node, found.clients,
                                    found.subscriptions, fate);
@@ -102,7 +102,8 @@ bool review_access(Context& context, const Call& call) {
     return true;
   }
   if (call.is("review-here", 0) || call.is("revoke-here", 0)) {
-    review_here(context, call, {.removes = call.words[0] == "revoke-here"});
+    const bool removes = call.words[0] == "revoke-here";
+    review_here(context, call, {.mode = removes ? broker::ReviewMode::remove : broker::ReviewMode::report});
     return true;
   }
   if (!call.is("review", 0) && !call.is("revoke", 0)) return false;

@@ -79,7 +79,8 @@ void count_affected(Context& context, const std::vector<std::string>& nodes,
 void count_affected_here(Context& context, std::span<const std::string> names,
                          const std::function<void(Answer)>& done) {
   // An empty candidate previews the policy in effect, which leaves enforcement to the regular review.
-  broker::ReviewOptions options{.candidate = std::make_shared<const broker::AccessCandidate>()};
+  broker::ReviewOptions options{.mode = broker::ReviewMode::preview,
+                                .candidate = std::make_shared<const broker::AccessCandidate>()};
   options.scope.all = names.empty();
   for (; names.size() >= 2; names = names.subspan(2))
     options.scope.add(names[0] == "clientid" ? broker::AclSubject::client_id : broker::AclSubject::username,

@@ -39,10 +39,10 @@ class AclIdentity {
 /// What the policy says about something that a session holds already.
 enum class Judgment : std::uint8_t {
   allowed,
-  /// Allowed, but only after a backend's failure was ignored. That keeps a right, but restores none.
+  /// Allowed only because a backend's failure was ignored. An active subscription stays, but none resumes.
   tolerated,
   denied,
-  /// It takes a backend that has not answered, or the client's next login. Nothing may be destroyed.
+  /// Cannot be decided until a backend responds or the offline client logs in. Callers keep what they have.
   unknown,
 };
 inline bool permits(Judgment judgment) {

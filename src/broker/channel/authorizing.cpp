@@ -48,7 +48,7 @@ void note_will(CachedAuthorization& cached_auth, const Session& session, const C
 std::string_view will_topic_for_acl(const Session& session, const Config& config) {
   std::string_view name = session.will->message->topic();
   if (config.delayed) name = topic::final_topic(name);
-  if (session.view) name.remove_prefix(session.view->hidden(name));
+  if (session.extras) name.remove_prefix(session.extras->view.hidden(name));
   return name;
 }
 
@@ -232,8 +232,8 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
     request.attributes = cached_auth.rights.initial_attributes;
     request.mountpoint =
         expand_mountpoint(channel.zone->mountpoint, session.client_id, session.username).value_or("");
-  } else if (session.view) {
-    request.mountpoint = session.view->mountpoint;
+  } else {
+    request.mountpoint = session.mountpoint();
   }
   world_.node.admissions.ask(token_for(channel), std::move(request));
 }
@@ -409,7 +409,7 @@ void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const 
   learn(channel, rights.topics);
   channel.acl = {};
   cached_auth.session_waits = false;
-  channel.session->has_local_rights = has_local_rights(channel);
+  channel.session->access.apply(rights_event(channel));
   apply_receive_rules(world_, channel, now);
   check_will(channel);
   world_.checks->rights_changed(*channel.session, now);

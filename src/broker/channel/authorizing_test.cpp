@@ -83,7 +83,8 @@ TEST_F(Authorized, ANewSourceDecidesOnTheNextPacketTheWillAndTheSubscriptions) {
   a.subscribes("s").ignores();
   AccessFindings found;
   const auto revoke = [&] {
-    h.broker.clients().review_access({.removes = true}, h.now, [&](const auto& all) { found = all; });
+    h.broker.clients().review_access({.mode = ReviewMode::remove}, h.now,
+                                     [&](const auto& all) { found = all; });
   };
   h.broker.authorizing().sources_changed(true, h.now);
   revoke();

@@ -103,12 +103,14 @@ inline topic::AttributesView attributes_of(const Channel& channel) {
   return cached_auth == nullptr ? topic::AttributesView() : cached_auth->rights.attributes;
 }
 
-/// See Session::has_local_rights.
-inline bool has_local_rights(const Channel& channel) {
-  if (channel.peer && !channel.peer->cn.empty()) return false;
-  if (authorization_of(channel) == nullptr) return true;
+/// Which kind of rights the client has received: see AccessState::has_local_rights().
+inline AccessEvent rights_event(const Channel& channel) {
+  if (channel.peer && !channel.peer->cn.empty()) return AccessEvent::other_rights_received;
+  if (authorization_of(channel) == nullptr) return AccessEvent::local_rights_received;
   const Rights& rights = authorization_of(channel)->rights;
-  return rights.has_only_tables() && !rights.superuser && !rights.login_failed && rights.attributes.empty();
+  const bool is_local =
+      rights.has_only_tables() && !rights.superuser && !rights.login_failed && rights.attributes.empty();
+  return is_local ? AccessEvent::local_rights_received : AccessEvent::other_rights_received;
 }
 
 /// Whether a backend must be queried for each topic that the client uses (auth.http.acl_req).

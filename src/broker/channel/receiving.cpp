@@ -19,7 +19,7 @@ void Receiving::open(ConnId conn, Peer&& peer, Now now) {
 void Receiving::drained(ConnId conn, Now now) {
   Channel* channel = world_.channels.find(conn);
   if (channel == nullptr || channel->state != ChannelState::connected) return;
-  channel->session->congested = channel->session->deliveries_paused;
+  channel->session->congested = channel->session->access.is_paused();
   world_.sender.resume(*channel, PauseReason::output);
   world_.delivery.pump(*channel->session, now);
 }

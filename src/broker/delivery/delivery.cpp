@@ -18,14 +18,14 @@ bool Delivery::deliver_accepted(Session& session, const mqtt::MessagePtr& messag
                                 const SubscriptionIds& ids, PublishFrames& frames, Now now) {
   if (grant.qos == QoS::at_most_once) return deliver_qos0(session, message, grant, ids, frames, now);
   outdate_retained(session, message->topic());
-  if (!window_open(session) || (session.view && follows_withheld(session, *message))) {
+  if (!window_open(session) || (session.extras && follows_withheld(session, *message))) {
     enqueue(session, grant.copy_of(message, ids), now);
     return true;
   }
-  if (session.view && is_filtered_out(session, *message)) return false;
+  if (session.extras && is_filtered_out(session, *message)) return false;
   const PublishForm form{session.version, grant.qos, grant.retain};
   PublishFrames::Slot& slot =
-      session.view ? seen_slot(session, *message, form, ids, frames) : frames.get(form, ids);
+      session.extras ? seen_slot(session, *message, form, ids, frames) : frames.get(form, ids);
   if (slot.size > session.packet_bytes_max) {
     drop(session, *message, Discard::too_large);
     return false;
@@ -51,10 +51,10 @@ bool Delivery::deliver_accepted(Session& session, const mqtt::MessagePtr& messag
     return false;
   }
   outdate_retained(session, message->topic());
-  if (session.view && is_filtered_out(session, *message)) return false;
+  if (session.extras && is_filtered_out(session, *message)) return false;
   const PublishForm form{session.version, grant.qos, grant.retain};
   PublishFrames::Slot& slot =
-      session.view ? seen_slot(session, *message, form, ids, frames) : frames.get(form, ids);
+      session.extras ? seen_slot(session, *message, form, ids, frames) : frames.get(form, ids);
   // [MQTT-3.1.2-25]
   if (slot.size > session.packet_bytes_max) {
     drop(session, *message, Discard::too_large);
@@ -158,14 +158,14 @@ void Delivery::retry(Session& session, TimePoint sent_before, Now now) {
 
 PublishFrames::Slot& Delivery::seen_slot(Session& session, const mqtt::Message& message, PublishForm form,
                                          const SubscriptionIds& ids, PublishFrames& frames) {
-  const TopicForm topic = seen(*session.view, message);
+  const TopicForm topic = seen(session.extras->view, message);
   PublishFrames::Slot& slot = frames.get_special(form, ids, topic);
-  if (slot.size > session.packet_bytes_max) unsee(*session.view, topic);
+  if (slot.size > session.packet_bytes_max) unsee(session.extras->view, topic);
   return slot;
 }
 
 bool Delivery::is_filtered_out(Session& session, const mqtt::Message& message) {
-  if (!session.view->filters_out(session, message.topic())) return false;
+  if (!session.extras->view.filters_out(session, message.topic())) return false;
   drop(session, message, Discard::not_authorized);
   return true;
 }
@@ -173,18 +173,19 @@ bool Delivery::is_filtered_out(Session& session, const mqtt::Message& message) {
 [[gnu::noinline]] bool Delivery::follows_withheld(Session& session, const mqtt::Message& message) {
   const Suspension* suspension = session.suspension();
   if (suspension == nullptr || !suspension->filtered_topics.contains(message.topic()) ||
-      session.view->filters_out(session, message.topic()))
+      session.extras->view.filters_out(session, message.topic()))
     return false;
   sessions_.request_check(session);
   return true;
 }
 
 bool Delivery::withholds_filtered(const Session& session) const {
-  return config_.enforces_revocation && session.view->filter && session.view->filter->is_reversible();
+  return config_.enforces_revocation && session.extras->view.filter &&
+         session.extras->view.filter->is_reversible();
 }
 
 [[gnu::noinline]] bool Delivery::awaits_check(Session& session, const mqtt::Message& message, Now now) {
-  if (!withholds_filtered(session) || !session.view->filters_out(session, message.topic()))
+  if (!withholds_filtered(session) || !session.extras->view.filters_out(session, message.topic()))
     return follows_withheld(session, message);
   if (session.suspension() == nullptr) session.ensure_suspension().since = now.wall;
   session.suspension()->filtered_topics.emplace(message.topic());
@@ -226,7 +227,7 @@ void Delivery::send_deferred(Session& session, Now now) {
     const std::size_t waiting = output_.send(session.conn, packet.frame, packet.packet_id);
     session.congested = std::max(waiting, state.deferred_bytes) > config_.output_bytes_max;
   }
-  if (session.deliveries_paused) session.congested = true;
+  if (session.access.is_paused()) session.congested = true;
   if (state.deferred.empty()) state.deferred.reset();
   pump(session, now);
 }
@@ -236,13 +237,13 @@ void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
     drop(session, outgoing, Discard::expired);
     return;
   }
-  if (session.view && is_filtered_out(session, *outgoing.message)) return journal_.drop(session, outgoing);
+  if (session.extras && is_filtered_out(session, *outgoing.message)) return journal_.drop(session, outgoing);
   const QoS qos = outgoing.qos;
   const PublishForm form{session.version, qos, outgoing.retain};
-  const TopicForm topic = session.view ? seen(*session.view, *outgoing.message) : TopicForm{};
+  const TopicForm topic = session.extras ? seen(session.extras->view, *outgoing.message) : TopicForm{};
   const FramePtr frame = encode_publish(*outgoing.message, form, outgoing.subscription_ids, now.wall, topic);
   if (!frame || frame->size() > session.packet_bytes_max) {
-    if (session.view) unsee(*session.view, topic);
+    if (session.extras) unsee(session.extras->view, topic);
     return drop(session, outgoing, Discard::too_large);
   }
   note_sent(session, *outgoing.message, qos, now);
@@ -259,10 +260,10 @@ void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
 
 std::optional<mqtt::PacketId> Delivery::send_leased(Session& session, Outgoing outgoing, Now now) {
   const mqtt::Message& message = *outgoing.message;
-  if (session.view && is_filtered_out(session, message)) return std::nullopt;
+  if (session.extras && is_filtered_out(session, message)) return std::nullopt;
   const PublishForm form{session.version, outgoing.qos, outgoing.retain};
   TopicForm topic;
-  if (session.view) topic.hidden = session.view->hidden(message.topic());
+  if (session.extras) topic.hidden = session.extras->view.hidden(message.topic());
   const FramePtr frame = encode_publish(message, form, outgoing.subscription_ids, now.wall, topic);
   if (!frame || frame->size() > session.packet_bytes_max) return std::nullopt;
   note_sent(session, message, form.qos, now);
@@ -293,7 +294,7 @@ bool Delivery::send_again(Session& session, const InflightEntry& entry, Now now)
   // [MQTT-3.3.1-1]
   const PublishForm form{session.version, outgoing.qos, outgoing.retain, true};
   TopicForm topic;
-  if (session.view) topic.hidden = session.view->hidden(outgoing.message->topic());
+  if (session.extras) topic.hidden = session.extras->view.hidden(outgoing.message->topic());
   const FramePtr frame = encode_publish(*outgoing.message, form, outgoing.subscription_ids, now.wall, topic);
   if (!frame || frame->size() > session.packet_bytes_max) return false;
   send(session, frame, entry.packet_id);
@@ -321,7 +322,7 @@ void Delivery::pump_resends(Session& session, Now now) {
     if (!can_send(session, QoS::at_least_once)) return;
     // A QoS 2 message that was sent cannot be withheld: under a new packet id, it could arrive twice.
     const bool is_checked =
-        session.view && (entry->state != InflightState::awaiting_pubrec || !withholds_filtered(session));
+        session.extras && (entry->state != InflightState::awaiting_pubrec || !withholds_filtered(session));
     if (is_checked && entry->state != InflightState::awaiting_pubrec &&
         awaits_check(session, *entry->outgoing.message, now))
       return;
@@ -339,7 +340,7 @@ void Delivery::pump_resends(Session& session, Now now) {
 void Delivery::pump_queue(Session& session, Now now) {
   while (const Outgoing* next = session.queue->peek()) {
     if (!can_send(session, next->qos)) break;
-    if (session.view && awaits_check(session, *next->message, now)) break;
+    if (session.extras && awaits_check(session, *next->message, now)) break;
     if (next->message->created_at() >= session.connected_at) observation_.count(*next->message, 1, now);
     send_fresh(session, session.queue->pop(), now);
   }

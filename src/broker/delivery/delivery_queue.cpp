@@ -61,7 +61,7 @@ bool Delivery::has_place(const Session& session, std::string_view topic, mqtt::Q
 }
 
 void Delivery::enqueue(Session& session, Outgoing outgoing, Now now) {
-  if (session.view && is_filtered_out(session, *outgoing.message)) return;
+  if (session.extras && is_filtered_out(session, *outgoing.message)) return;
   if (!session.queue) session.queue = std::make_unique<MessageQueue>();
   ++session.enqueued_count;
   if (observation_.watching()) observation_.queued(session, *outgoing.message);

@@ -268,7 +268,7 @@ bool StrandedMessages::pass_on_suspended(Session& session, std::string_view grou
   // The queue of a session that moves is, or will be, on another node too.
   const bool moves = session.moving == Moving::arriving ||
                      (session.journal && (session.journal->pinned || session.journal->stream));
-  if (is_recent || moves || session.deliveries_paused) return true;
+  if (is_recent || moves || session.access.is_paused()) return true;
   if (!session.online) {
     pass_on_sent(session, group, room);
     return pass_on_queued(session, group, room) || !is_left(room);

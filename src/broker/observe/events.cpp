@@ -8,7 +8,7 @@ mqtt::EventClient event_client(const Session& session) {
   return {.client_id = session.client_id,
           .username = session.username,
           .peername = session.peername,
-          .mountpoint = session.view ? std::string_view(session.view->mountpoint) : std::string_view(),
+          .mountpoint = session.mountpoint(),
           .version = session.version,
           .keepalive_s = session.keepalive_s,
           .receive_maximum = session.inflight.window(),

@@ -93,9 +93,9 @@ void QueueConsumer::pump(bool yields, Now now) {
 
 /// If the ACL allows the queue's filter and excepts only this topic, the message is at fault.
 bool QueueConsumer::lacks_right_to_queue(const mqtt::Message& message) const {
-  if (!session_.view || !session_.view->filter) return false;
+  if (!session_.extras || !session_.extras->view.filter) return false;
   const auto denies = [this](std::string_view name) {
-    return !session_.view->filter->allows(session_, name.substr(session_.view->hidden(name)));
+    return !session_.extras->view.filter->allows(session_, name.substr(session_.extras->view.hidden(name)));
   };
   return denies(message.topic()) && denies(filter_);
 }

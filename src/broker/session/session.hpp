@@ -14,12 +14,15 @@
 #include "broker/contract/containers/one_or_many.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/reports/traffic.hpp"
+#include "broker/session/access_state.hpp"
 #include "broker/session/awaiting_rel.hpp"
 #include "broker/session/inflight.hpp"
 #include "broker/session/journal_state.hpp"
 #include "broker/session/message_queue.hpp"
 #include "broker/session/moving.hpp"
 #include "broker/session/retained_backlog.hpp"
+#include "broker/session/stream_state.hpp"
+#include "broker/session/suspension.hpp"
 #include "broker/session/topic_view.hpp"
 #include "mqtt/packet.hpp"
 
@@ -68,6 +71,13 @@ enum class SessionKind : std::uint8_t {
   lane = 1,  ///< the backlog of a sink, a queue or a stream
 };
 
+/// The parts that few sessions have. They share one pointer, so that a delivery needs one test for all.
+struct SessionExtras {
+  TopicView view{};                          ///< each connection replaces it
+  std::unique_ptr<Suspension> suspension{};  ///< outlasts connections
+  std::unique_ptr<StreamState> stream{};     ///< only for the lane of a stream
+};
+
 inline constexpr std::uint32_t expiry_never = 0xFFFFFFFF;
 
 /// [MQTT5 4.1] Session state: subscriptions, messages in flight in both directions, and the queue. Created by
@@ -86,10 +96,10 @@ struct Session {
   std::uint32_t packet_bytes_max = 0;  ///< [MQTT-3.1.2-24] the client's Maximum Packet Size
   mqtt::Version version = mqtt::Version::v3_1_1;
   bool online = false;
-  /// More than Config::output_bytes_max wait for this connection, or `deliveries_paused` is set.
+  /// More than Config::output_bytes_max wait for this connection, or `access` pauses deliveries.
   bool congested = false;
   Moving moving = Moving::none;
-  std::unique_ptr<TopicView> view;        ///< of the last connection; nearly always absent
+  std::unique_ptr<SessionExtras> extras;  ///< nearly always absent
   std::unique_ptr<JournalState> journal;  ///< absent: the session is in memory only
   Traffic traffic;                        ///< of the connection, or of the last one that it had here
   ShortText client_id;
@@ -103,13 +113,7 @@ struct Session {
   bool listed : 1 = false;  ///< it is a client's, and in the registry
   // --- of the last connection to this worker, for AccessReview
   bool anonymous : 1 = false;
-  // --- for SessionChecks; the first four are stored
-  bool has_local_rights : 1 = false;    ///< they follow from its names and its address alone
-  bool is_enforced : 1 = false;         ///< auth.revocation = enforce has applied to it
-  bool revocation_pending : 1 = false;  ///< the next complete check removes what is denied, for good
-  bool lost_subscription : 1 = false;   ///< so the next resumption also checks the messages in flight
-  bool unjudged : 1 = false;            ///< nothing is delivered until all its subscriptions have been judged
-  bool deliveries_paused : 1 = false;   ///< until its next check
+  AccessState access;
   std::uint16_t keepalive_s = 0;
   std::uint32_t expiry_s = 0;  ///< expiry_never: no end
   std::uint32_t serial = 0;    ///< tells the sessions of a worker apart, and breaks ties of time
@@ -143,41 +147,44 @@ struct Session {
 
   /// [MQTT5 4.1] Of both kinds.
   std::size_t subscription_count() const { return subscriptions.size() + (shared ? shared->size() : 0); }
-  Suspension* suspension() const { return view ? view->suspension.get() : nullptr; }
+  SessionExtras& ensure_extras() {
+    if (!extras) extras = std::make_unique<SessionExtras>();
+    return *extras;
+  }
+  Suspension* suspension() const { return extras ? extras->suspension.get() : nullptr; }
   Suspension& ensure_suspension() {
-    if (!view) view = std::make_unique<TopicView>();
-    if (!view->suspension) view->suspension = std::make_unique<Suspension>();
-    return *view->suspension;
+    if (suspension() == nullptr) ensure_extras().suspension = std::make_unique<Suspension>();
+    return *suspension();
   }
   std::size_t suspended_count() const { return suspension() == nullptr ? 0 : suspension()->filters.size(); }
   bool is_suspended(std::string_view filter) const {
     return suspension() != nullptr && suspension()->filters.contains(filter);
   }
-  /// Most sessions have nothing to store for SessionChecks.
-  bool has_access_state() const {
-    return is_enforced || revocation_pending || lost_subscription || suspension() != nullptr;
+  /// Whether there is anything to store for SessionChecks.
+  bool has_access_state() const { return access.needs_storing() || suspension() != nullptr; }
+  /// Until the next check. It sets `congested`, which every delivery tests anyway.
+  void pause_deliveries() {
+    if (online) access.apply(AccessEvent::check_requested);
+    congested = online;
   }
-  /// Uses `congested`, which every delivery tests anyway.
-  void pause_deliveries() { deliveries_paused = congested = online; }
-  StreamState* stream_state() const { return view ? view->stream.get() : nullptr; }
+  StreamState* stream_state() const { return extras ? extras->stream.get() : nullptr; }
   StreamState& ensure_stream_state() {
-    if (!view) view = std::make_unique<TopicView>();
-    if (!view->stream) view->stream = std::make_unique<StreamState>();
-    return *view->stream;
+    if (stream_state() == nullptr) ensure_extras().stream = std::make_unique<StreamState>();
+    return *stream_state();
   }
   /// Packets to its client wait for a commit.
   bool defers_packets() const { return journal && journal->awaited != 0; }
   bool has_waiting() const { return queue && !queue->empty(); }
   bool has_paged() const { return queue && queue->has_paged(); }
   std::string_view mountpoint() const {
-    return view ? std::string_view(view->mountpoint) : std::string_view();
+    return extras ? std::string_view(extras->view.mountpoint) : std::string_view();
   }
   topic::AttributesView client_attributes() const {
-    return view ? view->attributes : topic::AttributesView();
+    return extras ? extras->view.attributes : topic::AttributesView();
   }
   void set_client_attributes(topic::AttributesView attributes) {
-    if (!view && !attributes.empty()) view = std::make_unique<TopicView>();
-    if (view) view->attributes.assign(attributes.begin(), attributes.end());
+    if (extras || !attributes.empty())
+      ensure_extras().view.attributes.assign(attributes.begin(), attributes.end());
   }
   /// Of the current connection, or of the last one.
   std::uint64_t connection_id() const { return hash_mix(id, connections); }

@@ -17,11 +17,6 @@ constexpr unsigned attribute_ids_uncertain = 4;
 constexpr unsigned attribute_interrupted = 64;
 constexpr unsigned attribute_length_set = 128;
 
-constexpr unsigned access_local_rights = 1;
-constexpr unsigned access_enforced = 2;
-constexpr unsigned access_revocation_pending = 4;
-constexpr unsigned access_lost_subscription = 8;
-
 enum class AttributeTag : std::uint8_t {
   identity = 1,
   new_subscriptions = 2,
@@ -46,12 +41,7 @@ void write_attribute(ByteWriter& w, AttributeTag tag, const Write& write) {
 }
 
 void write_access_attributes(ByteWriter& out, const Session& session) {
-  write_attribute(out, AttributeTag::access, [&](ByteWriter& w) {
-    w.u8(static_cast<std::uint8_t>((session.has_local_rights ? access_local_rights : 0U) |
-                                   (session.is_enforced ? access_enforced : 0U) |
-                                   (session.revocation_pending ? access_revocation_pending : 0U) |
-                                   (session.lost_subscription ? access_lost_subscription : 0U)));
-  });
+  write_attribute(out, AttributeTag::access, [&](ByteWriter& w) { w.u8(session.access.stored()); });
   if (session.suspended_count() == 0) return;
   write_attribute(out, AttributeTag::suspended, [&](ByteWriter& w) {
     w.u64(static_cast<std::uint64_t>(session.suspension()->since));
@@ -60,15 +50,6 @@ void write_access_attributes(ByteWriter& out, const Session& session) {
       w.u32(options);
     }
   });
-}
-
-void apply_access_attributes(const SessionAttributes& attributes, Session& session) {
-  session.has_local_rights = (attributes.access_flags & access_local_rights) != 0;
-  session.is_enforced = (attributes.access_flags & access_enforced) != 0;
-  session.revocation_pending = (attributes.access_flags & access_revocation_pending) != 0;
-  session.lost_subscription = (attributes.access_flags & access_lost_subscription) != 0;
-  if (!attributes.suspended.empty())
-    session.ensure_suspension() = {attributes.suspended, attributes.suspended_since};
 }
 
 void write_tagged_attributes(ByteWriter& out, const Session& session, const MoveAttributes* move) {
@@ -205,11 +186,11 @@ void apply_attributes(const SessionAttributes& attributes, Session& session) {
   session.connected_at = connection.connected_at;
   session.connections = connection.number;
   session.set_client_attributes(attributes.client_attributes);
-  apply_access_attributes(attributes, session);
+  session.access.restore(attributes.access_flags);
+  if (!attributes.suspended.empty())
+    session.ensure_suspension() = {attributes.suspended, attributes.suspended_since};
   if (attributes.stream) session.ensure_stream_state() = *attributes.stream;
-  if (connection.mountpoint.empty()) return;
-  if (!session.view) session.view = std::make_unique<TopicView>();
-  session.view->mountpoint = connection.mountpoint;
+  if (!connection.mountpoint.empty()) session.ensure_extras().view.mountpoint = connection.mountpoint;
 }
 
 }  // namespace meshmq::broker

@@ -99,7 +99,7 @@ bool SessionRegistry::remove_suspended(Session& session, std::string_view filter
 }
 
 void SessionRegistry::request_check(Session& session) {
-  if (!session.deliveries_paused) requested_checks_.push_back(session.client_id.str());
+  if (!session.access.is_paused()) requested_checks_.push_back(session.client_id.str());
   session.pause_deliveries();
 }
 

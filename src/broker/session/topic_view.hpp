@@ -9,8 +9,6 @@
 
 #include "base/short_string.hpp"
 #include "broker/session/outgoing_aliases.hpp"
-#include "broker/session/stream_state.hpp"
-#include "broker/session/suspension.hpp"
 #include "mqtt/utf8.hpp"
 #include "topic/placeholders.hpp"
 
@@ -36,9 +34,7 @@ struct TopicView {
   std::string mountpoint;  ///< of this client; empty: none
   std::optional<OutgoingAliases> aliases;
   std::unique_ptr<DeliveryFilter> filter{};
-  topic::Attributes attributes{};            ///< of the client, for rule events that outlast its connection
-  std::unique_ptr<Suspension> suspension{};  ///< passes from one connection to the next
-  std::unique_ptr<StreamState> stream{};     ///< only for the lane of a stream
+  topic::Attributes attributes{};  ///< of the client, for rule events that outlast its connection
 
   bool filters_out(const Session& session, std::string_view topic) const {
     return filter && !filter->allows(session, topic.substr(hidden(topic)));

@@ -21,7 +21,7 @@ Judgment ReaderRights::message(World& world, Channel& channel, std::string_view 
   const Session& session = *channel.session;
   if (!topic.starts_with(session.mountpoint()) || topic == session.mountpoint()) return Judgment::denied;
   topic.remove_prefix(session.mountpoint().size());
-  if (session.view && session.view->filter && !session.view->filter->allows(session, topic))
+  if (session.extras && session.extras->view.filter && !session.extras->view.filter->allows(session, topic))
     return Judgment::denied;
   const Judgment judgment = world.access.judge(channel, AclAction::subscribe, topic, {qos_});
   if (judgment != Judgment::unknown || !asks_per_topic(channel)) return judgment;

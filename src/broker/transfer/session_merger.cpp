@@ -35,8 +35,8 @@ void raise_qos_for_stream(const Session& session, Outgoing& outgoing) {
 }
 
 void strip_suspension(Session& other) {
-  if (other.view) other.view->suspension.reset();
-  other.revocation_pending = false;
+  if (other.extras) other.extras->suspension.reset();
+  other.access.apply(AccessEvent::revocation_ended);
 }
 
 void strip_subscriptions(IncomingSession& incoming) {
@@ -61,8 +61,8 @@ MessageIds waiting_group_messages(Session& session) {
 
 /// Where both have a filter, the state in `session` wins.
 void merge_access_state(World& world, Session& session, const Session& other) {
-  if (other.revocation_pending) session.revocation_pending = true;
-  if (other.lost_subscription) session.lost_subscription = true;
+  if (other.access.has_pending_revocation()) session.access.apply(AccessEvent::revocation_deferred);
+  if (other.access.has_lost_subscription()) session.access.apply(AccessEvent::subscription_lost);
   if (other.suspension() == nullptr) return;
   for (const auto& [filter, options] : other.suspension()->filters) {
     if (!is_subscribed(world, session, filter))
@@ -156,7 +156,7 @@ bool SessionMerger::strip_if_other_identity(Session& session, IncomingSession& i
   Session& other = *incoming.session;
   std::vector<SavedSubscription>& of_other = incoming.subscriptions;
   const auto is_outside = [&](const SavedSubscription& one) {
-    return session.view && !is_below_mountpoint(one.filter, session.view->mountpoint);
+    return !is_below_mountpoint(one.filter, session.mountpoint());
   };
   // Version 0.1 stored no zone names.
   const std::string& zone = incoming.attributes.zone.name;
@@ -343,7 +343,7 @@ void SessionMerger::merge_paged_message(Session& session, PagedMerge& merging, O
   const bool is_new = arrivals_.has_room_for_id(session, world_.config.dedup.arrival_ids)
                           ? arrival.received.insert(outgoing)
                           : !arrival.received.contains(outgoing);
-  if (session.online && session.lost_subscription) world_.sessions.request_check(session);
+  if (session.online && session.access.has_lost_subscription()) world_.sessions.request_check(session);
   inherit(session, std::move(outgoing), is_new, merging.siblings, now);
 }
 

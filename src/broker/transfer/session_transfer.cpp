@@ -19,7 +19,8 @@ namespace {
 /// Pauses deliveries if what `other` brings must be judged first. True: a check must follow the merge.
 bool pause_for_merge(World& world, Session& session, const Session& other) {
   if (!world.checks->follows_rights(session) && !other.has_access_state()) return false;
-  if (world.config.enforces_revocation || other.revocation_pending) session.unjudged = true;
+  if (world.config.enforces_revocation || other.access.has_pending_revocation())
+    session.access.apply(AccessEvent::verdicts_outdated);
   session.pause_deliveries();
   world.journal.release_withheld(session);
   return true;

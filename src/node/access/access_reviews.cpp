@@ -8,11 +8,13 @@
 
 namespace meshmq::node {
 
+using broker::ReviewMode;
+
 namespace {
 
-/// Changes come in series.
+/// Changes tend to come in series, which one review can cover.
 constexpr Duration review_delay = std::chrono::seconds(1);
-/// The warning ends some time after its clients have left.
+/// Counting is repeated, so that the warning ends after the clients that it names have left.
 constexpr Duration review_repeat = std::chrono::seconds(10);
 /// Passes that only count take a twentieth of the time at most.
 constexpr int review_rest_factor = 20;
@@ -38,38 +40,39 @@ void AccessReviews::tick(Now now) {
   if (!access_.affected().empty()) change_due_ = std::min(change_due_, now.mono + review_delay);
   if (!reviews_.empty() || now.mono < std::min(change_due_, recount_due_) || !has_policy()) return;
   const bool enforces = access_.config().broker.enforces_revocation;
+  const ReviewMode mode = enforces ? ReviewMode::suspend : ReviewMode::report;
   const bool has_rested = now.mono >= rests_until_;
   if (now.mono >= change_due_ && (enforces || suspended_ != 0 || has_rested)) {
     change_due_ = TimePoint::max();
     // At the start there is nothing to report.
     const bool skips = std::exchange(is_first_, false) && !enforces;
-    request({.suspends = enforces,
+    request({.mode = mode,
              .scope = std::exchange(access_.affected(), {.all = false}),
              .skips_idle_workers = skips},
             {}, now);
   } else if (now.mono >= recount_due_ && has_rested) {
     recount_due_ = TimePoint::max();
-    request({.suspends = enforces, .scope = {.all = recounts_all_}}, {}, now);
+    request({.mode = mode, .scope = {.all = recounts_all_}}, {}, now);
   }
 }
 
 void AccessReviews::request(broker::ReviewOptions options, Done done, Now now) {
   const bool is_idle = reviews_.empty();
-  // Operators' requests that wait share a review.
-  const bool shares = reviews_.size() >= 2 && !options.candidate && !reviews_.back().options.candidate &&
-                      reviews_.back().options.removes == options.removes;
+  // A request joins a waiting review of the same mode, unless each has its own candidate.
+  const bool shares = reviews_.size() >= 2 && options.mode != ReviewMode::preview &&
+                      reviews_.back().options.mode == options.mode;
   if (!shares) reviews_.push_back({std::move(options)});
   if (done) reviews_.back().callers.push_back(std::move(done));
   if (is_idle) start(now);
 }
 
 void AccessReviews::start(Now now) {
-  // The workers get all changes so far first.
+  // The workers must have all changes of rules before they judge by them.
   access_.write_rows(now);
   follow_backend_keys(now);
   broker::ReviewOptions& options = reviews_.front().options;
   describe_listeners(options);
-  // Without a cache, passwords may be valid only once.
+  // auth.cache.ttl = 0 is the setting for one-time passwords, which a second login would fail with.
   if (access_.config().auth_cache.ttl != Duration()) options.logins_changed_at = logins_changed_at_;
   started_at_ = now.mono;
   start_pass(/*lists_logins=*/true);
@@ -78,10 +81,10 @@ void AccessReviews::start(Now now) {
 void AccessReviews::start_pass(bool lists_logins) {
   Review& review = reviews_.front();
   review.replies = 0;
-  review.options.lists_logins = lists_logins;
   review.options.has_acl_backends = access_.has_acl_backends() || !has_policy();
-  tell_workers(ports_, access_.config().workers,
-               ReviewAccess{std::make_shared<broker::ReviewOptions>(review.options)});
+  const auto pass = std::make_shared<broker::ReviewOptions>(review.options);
+  if (lists_logins) pass->mode = ReviewMode::list_logins;
+  tell_workers(ports_, access_.config().workers, ReviewAccess{pass});
 }
 
 bool AccessReviews::judge_logins(std::vector<broker::Login>& logins, Budget& budget) {
@@ -104,7 +107,7 @@ void AccessReviews::handle(const AccessReviewed& m, Now now) {
   if (++reviews_.front().replies < access_.config().workers) return;
   const Review review = std::move(reviews_.front());
   reviews_.pop_front();
-  if (!review.options.candidate) report(review, now);
+  if (review.options.mode != ReviewMode::preview) report(review, now);
   if (!reviews_.empty()) start(now);
   for (const Done& done : review.callers) done(review.findings);
 }
@@ -112,6 +115,7 @@ void AccessReviews::handle(const AccessReviewed& m, Now now) {
 void AccessReviews::report(const Review& review, Now now) {
   const broker::AccessFindings& found = review.findings;
   const broker::ReviewOptions& options = review.options;
+  const bool suspends = options.mode == ReviewMode::suspend;
   suspended_ = found.suspended;
   if (found.resumed != 0)
     log_.log(LogLevel::notice, "Resumed {} subscriptions that the access policy allows again", found.resumed);
@@ -120,12 +124,12 @@ void AccessReviews::report(const Review& review, Now now) {
           ? std::string()
           : fmt::format(
                 "{} connected clients and {}{} subscriptions that the access policy no longer allows ({})",
-                found.clients, options.suspends ? "suspended " : "", found.subscriptions,
+                found.clients, suspends ? "suspended " : "", found.subscriptions,
                 *std::ranges::min_element(found.examples));
-  const bool remains = found.any() && !options.removes && !options.suspends;
+  const bool remains = found.any() && !options.enforces();
   if (found.any() && !remains) log_.warning("Removed {}", what);
   // Only a pass over all sessions knows the node's total. Enforcement follows new rights by itself.
-  const bool is_incomplete = (found.is_provisional && !options.suspends) ||
+  const bool is_incomplete = (found.is_provisional && !suspends) ||
                              (!options.scope.all && !options.scope.empty() && (remains || !warning_.empty()));
   recount_due_ = std::min(recount_due_, now.mono + (is_incomplete ? review_delay : review_repeat));
   recounts_all_ = is_incomplete || remains || (recounts_all_ && !options.scope.all);

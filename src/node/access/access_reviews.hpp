@@ -20,7 +20,7 @@ class AccessReviews final : public ControlPart {
  public:
   using Done = std::function<void(const broker::AccessFindings&)>;
 
-  /// Until the node `is_ready`, its tables may be incomplete.
+  /// Automatic reviews wait until the node `is_ready`, because its tables may be incomplete before.
   AccessReviews(AccessAdmin& access, ControlPorts& ports, Jobs& jobs, std::function<bool()> is_ready,
                 Logger log)
       : access_(access), ports_(ports), jobs_(jobs), is_ready_(std::move(is_ready)), log_(log) {}
@@ -30,7 +30,7 @@ class AccessReviews final : public ControlPart {
 
   /// Call it whenever the chain has been configured; automatic reviews begin with the first call.
   void configured(const std::vector<LoginChange>& changes, Now now);
-  /// The caller sets the options up to `scope`.
+  /// The caller sets the mode, the candidate and the scope. This class fills in the other options.
   void request(broker::ReviewOptions options, Done done, Now now);
   /// What the last review has found and left in place; empty if nothing.
   const std::string& warning() const { return warning_; }
@@ -68,7 +68,7 @@ class AccessReviews final : public ControlPart {
   TimePoint started_at_{};
   TimePoint change_due_ = TimePoint::max();
   TimePoint recount_due_ = TimePoint::max();
-  bool recounts_all_ = false;  ///< false: only the suspended subscriptions, which needs no pass
+  bool recounts_all_ = false;  ///< false: a recount only reads the number of suspended subscriptions
   TimePoint rests_until_{};
   std::string warning_;
   std::size_t suspended_ = 0;

@@ -202,6 +202,7 @@ Result<broker::ReviewOptions> AccessWiring::preview_of(const admin::ConfigValues
     candidate = {.file = file.rules, .file_is_built_in = source.empty()};
   }
   return broker::ReviewOptions{
+      .mode = broker::ReviewMode::preview,
       .candidate = std::make_shared<const broker::AccessCandidate>(std::move(candidate)),
       .candidate_zones = std::make_shared<const broker::Config>(config->node.broker)};
 }

@@ -485,8 +485,9 @@ void Connecting::configure(Session& session, Channel& channel, const mqtt::Conne
   session.clean_start = packet.clean_start;
   session.bridge = packet.bridge;
   session.anonymous = !channel.auth || channel.auth->admission->anonymous;
-  session.has_local_rights = has_local_rights(channel);
-  session.is_enforced = world_.config.enforces_revocation;
+  session.access.apply(rights_event(channel));
+  session.access.apply(world_.config.enforces_revocation ? AccessEvent::enforcement_applied
+                                                         : AccessEvent::enforcement_lifted);
   world_.sessions.set_username(session, packet.username.value_or(""));
   session.keepalive_s = keep_alive(config, packet);
   channel.keepalive_ms = std::uint32_t{session.keepalive_s} * 10 * config.keepalive_percent;
@@ -495,8 +496,7 @@ void Connecting::configure(Session& session, Channel& channel, const mqtt::Conne
   session.packet_bytes_max = channel.packet_bytes_max;
   session.inflight.set_window(
       std::min(packet.receive_maximum, std::max<std::uint16_t>(config.inflight_max, 1)));
-  const auto former = std::exchange(session.view, make_view(channel, session, packet.topic_alias_max));
-  if (former && former->suspension) session.ensure_suspension() = std::move(*former->suspension);
+  replace_view(session, channel, packet.topic_alias_max);
   session.set_client_attributes(attributes_of(channel));
   if (packet.will) keep_will(session, channel, *packet.will, now);
 }
@@ -520,7 +520,7 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
                              checked};
     return log_denied_will(world_, channel, event, {will.qos, will.retain});
   }
-  const std::string_view mountpoint = session.view ? session.view->mountpoint : std::string_view();
+  const std::string_view mountpoint = session.mountpoint();
   const auto name = mounted_will(world_.config, mountpoint, topic, now, storage);
   if (!name) return;  // admit() refuses such a client
   auto message = mqtt::Message::make({.topic = *name,
@@ -534,17 +534,15 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
   session.will = std::make_unique<PendingWill>(PendingWill{std::move(message), will.delay_s});
 }
 
-std::unique_ptr<TopicView> Connecting::make_view(const Channel& channel, const Session& session,
-                                                 std::uint16_t topic_alias_max) {
+void Connecting::replace_view(Session& session, const Channel& channel, std::uint16_t topic_alias_max) {
   const Config& config = *channel.zone;
   std::string mountpoint = mountpoint_of(channel, session.client_id, session.username);
   // [MQTT-3.1.2-26], [MQTT-3.1.2-27]
   const std::uint16_t aliases = std::min(topic_alias_max, config.topic_alias_max_out);
-  if (aliases == 0 && mountpoint.empty()) return nullptr;
-  auto view = std::make_unique<TopicView>();
-  if (aliases != 0) view->aliases.emplace(aliases, world_.random.next());
-  view->mountpoint = std::move(mountpoint);
-  return view;
+  if (aliases == 0 && mountpoint.empty() && session.suspension() == nullptr) return session.extras.reset();
+  TopicView& view = session.ensure_extras().view = TopicView();
+  if (aliases != 0) view.aliases.emplace(aliases, world_.random.next());
+  view.mountpoint = std::move(mountpoint);
 }
 
 mqtt::Connack Connecting::make_connack(const Config& config, const mqtt::Connect& packet,

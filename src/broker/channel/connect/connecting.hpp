@@ -103,8 +103,7 @@ class Connecting {
   /// The final topic of a message published to `topic`, possibly after a delay.
   std::string_view end_of(std::string_view topic) const;
   /// nullptr if this client's topics need no translation.
-  std::unique_ptr<TopicView> make_view(const Channel& channel, const Session& session,
-                                       std::uint16_t topic_alias_max);
+  void replace_view(Session& session, const Channel& channel, std::uint16_t topic_alias_max);
   /// Everything except Session Present. `assigned_client_id`: empty if the client supplied an id.
   static mqtt::Connack make_connack(const Config& config, const mqtt::Connect& packet,
                                     std::string_view assigned_client_id);

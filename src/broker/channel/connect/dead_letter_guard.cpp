@@ -42,8 +42,8 @@ void guard_dead_letters(World& world, Channel& channel) {
   if (session.username.view() != well_known_monitor || !channel.zone->enable_acl ||
       has_verified_name(channel))
     return;
-  if (!session.view) session.view = std::make_unique<TopicView>();
-  session.view->filter = std::make_unique<DeadLetterFilter>(world, std::move(session.view->filter));
+  TopicView& view = session.ensure_extras().view;
+  view.filter = std::make_unique<DeadLetterFilter>(world, std::move(view.filter));
 }
 
 }  // namespace meshmq::broker

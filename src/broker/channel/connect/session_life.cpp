@@ -163,7 +163,8 @@ void SessionLife::detach(Channel& channel, WillAction disposition, SessionEnd if
                                                 channel.end == to_string(CloseReason::kicked) ||
                                                 channel.end == to_string(CloseReason::not_authorized));
   session.online = false;
-  session.congested = session.deliveries_paused = false;
+  session.congested = false;
+  session.access.apply(AccessEvent::disconnected);
   world_.journal.release_withheld(session);
   session.disconnected_at = now.wall;
   session.detached_at = now.mono;

@@ -140,8 +140,8 @@ inline bool PublishChecks::is_rewritten_well(Way& way) {
 }
 
 inline bool PublishChecks::is_mounted_well(Way& way) {
-  if (way.publisher.channel == nullptr || !way.publisher.channel->session->view) return true;
-  const auto name = mounted(way.publisher.channel->session->view->mountpoint, way.target.topic, mounted_);
+  if (way.publisher.channel == nullptr || !way.publisher.channel->session->extras) return true;
+  const auto name = mounted(way.publisher.channel->session->mountpoint(), way.target.topic, mounted_);
   if (!name) return end_connection(way.target, way.listener, too_long);
   way.target.topic = *name;
   return true;

@@ -337,7 +337,7 @@ ReasonCode Subscribing::add(Session& session, const mqtt::Subscription& wanted, 
   if (session.journal) store_if_changed(session, filter, options_of(session, std::string(filter)), chosen);
   const auto [list, is_new, add_route] = world_.subscriptions.subscribe(session, filter, chosen, token);
   if (is_new) {
-    if (session.view) end_suspension(session, filter);
+    if (session.extras) end_suspension(session, filter);
     session.subscribed_at = world_.dispatcher.recent().end();
     world_.journal.date_subscription(session, filter, world_.dispatcher.watermarks());
   }
@@ -409,7 +409,7 @@ bool Subscribing::end_suspension(Session& session, std::string_view filter) {
 
 bool Subscribing::unsubscribe_suspended(Session& session, std::string_view filter) {
   if (!end_suspension(session, filter)) return false;
-  session.lost_subscription = true;
+  session.access.apply(AccessEvent::subscription_lost);
   // UNSUBACK waits for the commit.
   world_.journal.unsubscribe(session, filter);
   return true;

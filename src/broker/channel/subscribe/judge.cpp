@@ -12,7 +12,7 @@ Judge::Judge(World& world, Session& session)
       session_(session),
       zone_(world.zones.zone(world.zones.index_of(*session.zone))),
       channel_(session.online ? *world.channels.find(session.conn) : stand_in_),
-      knows_rights_(session.online || (session.has_local_rights && world.local_rules_suffice &&
+      knows_rights_(session.online || (session.access.has_local_rights() && world.local_rules_suffice &&
                                        zone_.zone_name == session.zone->zone_name)) {
   stand_in_.zone = &zone_;
   stand_in_.session = &session;
@@ -29,7 +29,7 @@ Judgment Judge::subscription(std::string_view stored, mqtt::QoS qos) {
     return Judgment::denied;
   const auto shared = topic::parse_shared(stored);
   std::string_view filter = shared ? shared->filter : stored;
-  if (session_.view) filter.remove_prefix(session_.view->hidden(filter));
+  if (session_.extras) filter.remove_prefix(session_.extras->view.hidden(filter));
   if (!zone_.enable_acl || is_granted_automatically(world_.config, session_, filter))
     return Judgment::allowed;
   if (!shared && filters_deliveries(session_)) {

@@ -29,8 +29,8 @@ class Judge {
 
   World& world_;
   Session& session_;
-  const Config& zone_;  ///< with today's settings, unlike the session's
-  Channel stand_in_;    ///< of an offline session
+  const Config& zone_;  ///< the current settings of the session's zone
+  Channel stand_in_;    ///< replaces the channel of an offline session
   Channel& channel_;
   bool knows_rights_;
 };

@@ -21,7 +21,7 @@ IsDenied denied_messages(Judge& judge, const Session& session, Now now) {
     // The ACL allows a message before its subscription resumes, but it must not overtake the withheld ones.
     if (withholds(session, now) && judge.is_suspended(outgoing)) return true;
     const std::string_view topic = outgoing.message->topic();
-    if (session.suspension() != nullptr && session.view->filters_out(session, topic)) {
+    if (session.suspension() != nullptr && session.extras->view.filters_out(session, topic)) {
       session.suspension()->filtered_topics.emplace(topic);
       return true;
     }
@@ -30,7 +30,7 @@ IsDenied denied_messages(Judge& judge, const Session& session, Now now) {
   };
 }
 
-/// A group's message goes to another member.
+/// Drops a denied message. One for a shared subscription goes to another member of the group instead.
 void revoke_message(World& world, Session& session, const Outgoing& outgoing, Now now) {
   if (!outgoing.group || outgoing.qos == mqtt::QoS::at_most_once)
     return world.delivery.drop_unauthorized(session, outgoing);
@@ -38,7 +38,8 @@ void revoke_message(World& world, Session& session, const Outgoing& outgoing, No
   world.node.router.redispatch(outgoing.message, outgoing.group->text());
 }
 
-/// All members of a group may be suspended, so its messages are withheld too, until another member asks.
+/// The messages of a shared subscription are withheld too, because all members of its group may be suspended.
+/// offer_to_groups() lets another member take them.
 bool is_withheld(const Session& session, const Outgoing& denied, Now now) {
   return withholds(session, now) && (!denied.group || session.is_suspended(denied.group->text()));
 }
@@ -55,16 +56,16 @@ void offer_to_groups(World& world, const Session& session) {
   }
 }
 
-/// The messages that an earlier connection has not acknowledged.
+/// Checks the messages that an earlier connection has not acknowledged.
 void authorize_inflight(World& world, Session& session, const IsDenied& denied, Now now) {
   for (InflightEntry* entry : session.inflight.in_order()) {
     if (!entry->awaits_resend || !entry->outgoing.message) continue;
     const bool is_filtered =
-        session.view && session.view->filters_out(session, entry->outgoing.message->topic());
+        session.extras && session.extras->view.filters_out(session, entry->outgoing.message->topic());
     if (!denied(entry->outgoing) && !is_filtered) continue;
     if (entry->state == InflightState::awaiting_pubrec) {
       // The message was sent while it was allowed. Under a new packet id, it could arrive twice.
-      if (session.suspension() != nullptr && !session.lost_subscription) continue;
+      if (session.suspension() != nullptr && !session.access.has_lost_subscription()) continue;
       // [MQTT-4.8.2-5] A QoS 2 message that was sent goes to no other member.
       world.delivery.drop_unauthorized(session, entry->outgoing);
     } else if (is_withheld(session, entry->outgoing, now)) {
@@ -102,11 +103,11 @@ void authorize_arrival(World& world, Session& session, const IsDenied& denied, N
   }
 }
 
-/// No message may be withheld.
+/// The caller ensures that the Suspension withholds no message.
 void end_unused_suspension(Session& session) {
   const Suspension* suspension = session.suspension();
   if (suspension != nullptr && suspension->filters.empty() && suspension->filtered_topics.empty())
-    session.view->suspension.reset();
+    session.extras->suspension.reset();
 }
 
 void end_subscription(World& world, Session& session, const std::string& filter) {
@@ -125,7 +126,7 @@ void end_subscription(World& world, Session& session, const std::string& filter)
 
 void revoke_subscription(World& world, Session& session, const std::string& filter) {
   end_subscription(world, session, filter);
-  session.lost_subscription = true;
+  session.access.apply(AccessEvent::subscription_lost);
 }
 
 void suspend_subscription(World& world, Session& session, const std::string& filter,
@@ -161,8 +162,9 @@ void resume_subscription(World& world, Session& session, const std::string& filt
 }
 
 void authorize_queue(World& world, Session& session, Now now) {
-  if (!session.has_waiting() || session.unjudged) return;
-  if (!session.zone->reauthorize_sessions && !session.lost_subscription && session.suspension() == nullptr)
+  if (!session.has_waiting() || session.access.is_unjudged()) return;
+  if (!session.zone->reauthorize_sessions && !session.access.has_lost_subscription() &&
+      session.suspension() == nullptr)
     return;
   Judge judge(world, session);
   for (const Outgoing& outgoing : session.queue->take_if(denied_messages(judge, session, now)))
@@ -173,9 +175,9 @@ void authorize_messages(World& world, Session& session, Now now) {
   if (session.online) world.journal.release_withheld(session);
   end_unused_suspension(session);
   offer_to_groups(world, session);
-  if (!session.online || session.unjudged) return;
+  if (!session.online || session.access.is_unjudged()) return;
   if (session.suspension() != nullptr) session.suspension()->filtered_topics.clear();
-  if (session.lost_subscription || session.suspension() != nullptr) {
+  if (session.access.has_lost_subscription() || session.suspension() != nullptr) {
     Judge judge(world, session);
     const IsDenied denied = denied_messages(judge, session, now);
     authorize_inflight(world, session, denied, now);
@@ -185,7 +187,7 @@ void authorize_messages(World& world, Session& session, Now now) {
   }
   authorize_queue(world, session, now);
   if (session.suspension() == nullptr || session.suspension()->has_withheld()) return;
-  // Without the Suspension, the pages that follow would be withheld for another day.
+  // Messages that are still on disk need this Suspension. A new one would restart Suspension::withhold_max.
   if (session.has_paged()) return;
   session.suspension()->filtered_topics.clear();
   end_unused_suspension(session);

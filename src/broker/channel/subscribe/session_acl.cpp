@@ -31,7 +31,7 @@ class AclDeliveryFilter final : public DeliveryFilter {
   void follow_rules() {
     if (session_.online) {
       acl_ = world_.access.read_acl(*world_.channels.find(session_.conn));
-    } else if (generation_ != world_.access.generation() && session_.has_local_rights &&
+    } else if (generation_ != world_.access.generation() && session_.access.has_local_rights() &&
                world_.local_rules_suffice) {
       generation_ = world_.access.generation();
       Channel stand_in;
@@ -145,7 +145,7 @@ void leave_unreadable_groups(World& world, Channel& channel, Now now) {
   std::vector<std::pair<std::string, SubscriptionOptions>> names;
   for (const SharedRef& ref : *session.shared) {
     std::string_view filter = without_group(ref.group->name->text());
-    filter.remove_prefix(session.view->hidden(filter));
+    filter.remove_prefix(session.extras->view.hidden(filter));
     if (world.access.may_receive(channel, filter) || is_granted_automatically(world.config, session, filter))
       continue;
     log_acl_denial(world, channel, AclAction::receive, filter, {});
@@ -196,10 +196,9 @@ bool authorize_subscription(World& world, Channel& channel, std::string_view fil
 
 void apply_receive_rules(World& world, Channel& channel, Now now) {
   if (!needs_receive_filter(channel)) return;
-  Session& session = *channel.session;
-  if (!session.view) session.view = std::make_unique<TopicView>();
+  TopicView& view = channel.session->ensure_extras().view;
   if (!std::exchange(authorization_of(channel)->has_receive_filter, true))
-    session.view->filter = std::make_unique<ReceiveFilter>(world, channel, std::move(session.view->filter));
+    view.filter = std::make_unique<ReceiveFilter>(world, channel, std::move(view.filter));
   leave_unreadable_groups(world, channel, now);
 }
 
@@ -262,15 +261,15 @@ std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mo
 void start_delivery_filter(World& world, Channel& channel) {
   if (!needs_delivery_filter(channel)) return;
   Session& session = *channel.session;
-  if (!session.view) session.view = std::make_unique<TopicView>();
-  session.view->filter = std::make_unique<AclDeliveryFilter>(world, session);
+  session.ensure_extras().view.filter = std::make_unique<AclDeliveryFilter>(world, session);
 }
 
 void restore_delivery_filter(World& world, Session& session) {
   if (session.online || !session.zone->acl_filter_delivery || !session.zone->enable_acl) return;
-  if (!world.config.enforces_revocation || !session.has_local_rights || !world.local_rules_suffice) return;
-  if (!session.view) session.view = std::make_unique<TopicView>();
-  if (!session.view->filter) session.view->filter = std::make_unique<AclDeliveryFilter>(world, session);
+  if (!world.config.enforces_revocation || !session.access.has_local_rights() || !world.local_rules_suffice)
+    return;
+  TopicView& view = session.ensure_extras().view;
+  if (!view.filter) view.filter = std::make_unique<AclDeliveryFilter>(world, session);
 }
 
 }  // namespace meshmq::broker

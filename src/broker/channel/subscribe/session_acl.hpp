@@ -49,7 +49,7 @@ void restore_delivery_filter(World& world, Session& session);
 /// messages it would have to drop. Called whenever it gets its rights.
 void apply_receive_rules(World& world, Channel& channel, Now now);
 inline bool filters_deliveries(const Session& session) {
-  return session.view && session.view->filter && session.view->filter->applies_acl();
+  return session.extras && session.extras->view.filter && session.extras->view.filter->applies_acl();
 }
 
 /// Whether a filter or topic lies within an automatic subscription that needs no ACL check.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "broker/channel/authorizing.hpp"
 #include "broker/channel/refusal_reasons.hpp"
 #include "broker/channel/subscribe/revoking.hpp"
@@ -15,7 +16,7 @@ namespace {
 constexpr Duration recheck_after_failure = std::chrono::seconds(2);
 /// A right can return inside a backend, and an exclusive subscription can become free, without any event.
 constexpr Duration recheck_of_suspended = std::chrono::seconds(10);
-/// For Suspension::withhold_max.
+/// Withheld messages are dropped by the first check after Suspension::withhold_max.
 constexpr Duration recheck_of_withheld = std::chrono::hours(1);
 
 bool has_expiring_rights(const Channel& channel) {
@@ -24,14 +25,15 @@ bool has_expiring_rights(const Channel& channel) {
          (asks_per_topic(channel) || cached_auth->rights.fresh_until != TimePoint::max());
 }
 
-/// Withheld messages are overdue, the delivery filter allows some again, or the Suspension holds nothing.
+/// Whether the Suspension needs an update although no subscription has changed: its messages have expired,
+/// the delivery filter allows some of them again, or it is empty.
 bool ends_withholding(const Session& session, Now now) {
   const Suspension* suspension = session.suspension();
   if (suspension == nullptr || !session.online) return false;
   if (!suspension->has_withheld()) return suspension->filters.empty() && !session.has_paged();
   if (!suspension->withholds_at(now.wall)) return true;
   return std::ranges::any_of(suspension->filtered_topics, [&](const std::string& topic) {
-    return !session.view->filters_out(session, topic);
+    return !session.extras->view.filters_out(session, topic);
   });
 }
 
@@ -40,58 +42,40 @@ bool ends_withholding(const Session& session, Now now) {
 // ---------------------------------------------------------------- occasions
 
 void SessionChecks::resumed(Session& session, Resumption resumption, Now now) {
-  if (resumption == Resumption::other_user || resumption == Resumption::other_zone)
-    session.revocation_pending = session.lost_subscription = true;
-  if (resumption != Resumption::keep || session.revocation_pending || world_.config.enforces_revocation)
-    session.unjudged = true;
-  if (!follows_rights(session) && !session.lost_subscription) return authorize_queue(world_, session, now);
+  MESHMQ_ASSERT(session.online && resumption != Resumption::discard, "a client has resumed the session");
+  const bool by_other = resumption == Resumption::other_user || resumption == Resumption::other_zone;
+  session.access.apply(by_other ? AccessEvent::resumed_by_other : AccessEvent::resumed);
+  if (resumption == Resumption::other_place || world_.config.enforces_revocation)
+    session.access.apply(AccessEvent::verdicts_outdated);
+  if (!follows_rights(session) && !session.access.has_lost_subscription())
+    return authorize_queue(world_, session, now);
   session.inflight.mark_all_for_resend();
   session.pause_deliveries();
   settle(session, resumption == Resumption::other_user ? Action::disinherit : action_for(session),
-         Backends::may_be_queried, now);
-  if (!session.unjudged && !session.has_paged()) session.lost_subscription = false;
+         Occasion::session, now);
+  if (!session.has_paged()) session.access.apply(AccessEvent::messages_checked);
 }
 
 void SessionChecks::rights_changed(Session& session, Now now) {
+  MESHMQ_ASSERT(session.online, "rights belong to a connection");
   if (!follows_rights(session)) return;
-  settle(session, action_for(session), Backends::have_responded, now);
+  settle(session, action_for(session), Occasion::new_rights, now);
   world_.delivery.pump(session, now);
 }
 
 void SessionChecks::check(Session& session, Now now) {
-  settle(session, action_for(session), Backends::may_be_queried, now);
+  settle(session, action_for(session), Occasion::session, now);
   if (session.online) world_.delivery.pump(session, now);
 }
 
-bool SessionChecks::advance(Session& session, SubscriptionCheck& pass, Budget& budget, Now now) {
-  const auto changes = [&] { return pass.resumed + (pass.action == Action::count ? 0 : pass.denied); };
-  const std::size_t before = changes();
-  const bool done = judge_subscriptions(session, pass, budget, now);
-  if (pass.action == Action::preview) return done;
-  if (changes() != before || (done && ends_withholding(session, now))) {
-    if (world_.consumers != nullptr) world_.consumers->groups_changed(session);
-    authorize_messages(world_, session, now);
-    if (session.online) world_.delivery.pump(session, now);
-  } else if (done) {
-    authorize_unsubscribed(session, pass.action, now);
-  }
-  const bool defers = pass.action == Action::remove && pass.needs_backend && !session.revocation_pending;
-  const bool enforces = world_.config.enforces_revocation && !session.is_enforced;
-  if (defers) session.revocation_pending = true;
-  if (enforces) session.is_enforced = true;
-  if (defers || (enforces && session.has_local_rights)) world_.journal.change_head(session);
-  if (done) follow_up(session, pass, Backends::may_be_queried, now);
-  return done;
-}
-
 SubscriptionCheck::Action SessionChecks::action_for(const Session& session) const {
-  if (session.revocation_pending && session.online) return Action::remove;
-  return world_.config.enforces_revocation || session.unjudged ? Action::suspend : Action::count;
+  if (session.access.has_pending_revocation() && session.online) return Action::remove;
+  return world_.config.enforces_revocation || session.access.is_unjudged() ? Action::suspend : Action::count;
 }
 
-void SessionChecks::settle(Session& session, Action action, Backends backends, Now now) {
-  SubscriptionCheck pass{.action = action, .spares_rewritten = action < Action::remove};
-  if (session.online && action != Action::count) {
+void SessionChecks::settle(Session& session, Action action, Occasion occasion, Now now) {
+  SubscriptionCheck pass{.action = action, .occasion = occasion};
+  if (session.online && pass.enforces()) {
     pass.on_denied = [this](const Session& holder, std::string_view filter, mqtt::QoS qos) {
       if (const auto shared = topic::parse_shared(filter)) filter = shared->filter;
       if (!filter.starts_with(holder.mountpoint())) return;
@@ -100,37 +84,67 @@ void SessionChecks::settle(Session& session, Action action, Backends backends, N
     };
   }
   Budget unlimited(SIZE_MAX);
-  judge_subscriptions(session, pass, unlimited, now);
-  log_outcome(session, pass);
-  if (session.online && !pass.is_undecided) session.unjudged = false;
-  if (action == Action::disinherit || (action == Action::remove && !pass.needs_backend)) {
-    session.revocation_pending = false;
-    world_.journal.change_head(session);
-  }
-  const bool changed = pass.resumed != 0 || (pass.denied != 0 && action != Action::count);
-  if (changed && world_.consumers != nullptr) world_.consumers->groups_changed(session);
-  // The session may have been restored or moved here, with messages for the other members of its groups.
-  const bool is_offline_suspended = !session.online && session.suspension() != nullptr;
-  if (changed || is_offline_suspended || session.deliveries_paused || ends_withholding(session, now)) {
-    authorize_messages(world_, session, now);
-  } else {
-    authorize_unsubscribed(session, action, now);
-  }
-  if (session.deliveries_paused && !session.unjudged) session.deliveries_paused = session.congested = false;
-  follow_up(session, pass, backends, now);
+  advance(session, pass, unlimited, now);
 }
 
-/// UNSUBSCRIBE leaves the queue as it is, so a denial can find messages without a subscription.
-void SessionChecks::authorize_unsubscribed(Session& session, Action action, Now now) {
-  if (action < Action::suspend || !session.online || Judge(world_, session).awaits_rights()) return;
-  if (action == Action::suspend && asks_per_topic(*world_.channels.find(session.conn))) return;
+// ---------------------------------------------------------------- consequences
+
+bool SessionChecks::advance(Session& session, SubscriptionCheck& pass, Budget& budget, Now now) {
+  const std::size_t before = pass.changes();
+  const bool done = judge_subscriptions(session, pass, budget, now);
+  MESHMQ_ASSERT(done || pass.is_review(), "only a review may be split into slices");
+  if (pass.action == Action::preview) return done;
+  log_outcome(session, pass);
+  update_state(session, pass);
+  update_messages(session, pass, pass.changes() != before, done, now);
+  if (!pass.is_review() && session.access.apply(AccessEvent::check_ended)) session.congested = false;
+  if (done) follow_up(session, pass, now);
+  return done;
+}
+
+/// A review only adds obligations, because subscriptions can change between its slices. A pass in one step
+/// has seen them all, and can discharge obligations.
+void SessionChecks::update_state(Session& session, const SubscriptionCheck& pass) {
+  AccessState& state = session.access;
+  const bool is_unfinished = pass.action == Action::remove && pass.needs_backend;
+  if (pass.is_review()) {
+    const bool defers = is_unfinished && state.apply(AccessEvent::revocation_deferred);
+    const bool enforces = world_.config.enforces_revocation && state.apply(AccessEvent::enforcement_applied);
+    if (defers || (enforces && state.has_local_rights())) world_.journal.change_head(session);
+    return;
+  }
+  if (session.online && !pass.is_undecided) state.apply(AccessEvent::subscriptions_judged);
+  if (!pass.removes() || is_unfinished) return;
+  state.apply(AccessEvent::revocation_ended);
+  world_.journal.change_head(session);
+}
+
+void SessionChecks::update_messages(Session& session, const SubscriptionCheck& pass, bool changed, bool done,
+                                    Now now) {
+  // An offline session may have been restored or moved here, with messages for other members of its groups.
+  const bool awaits_check =
+      session.access.is_paused() || (!session.online && session.suspension() != nullptr);
+  if (changed || (awaits_check && !pass.is_review()) || (done && ends_withholding(session, now))) {
+    if (world_.consumers != nullptr && (changed || pass.is_review()))
+      world_.consumers->groups_changed(session);
+    authorize_messages(world_, session, now);
+    if (session.online && pass.is_review()) world_.delivery.pump(session, now);
+  } else if (done) {
+    authorize_unsubscribed(session, pass, now);
+  }
+}
+
+/// UNSUBSCRIBE leaves the queue as it is, so messages can be denied although no subscription is.
+void SessionChecks::authorize_unsubscribed(Session& session, const SubscriptionCheck& pass, Now now) {
+  if (!pass.enforces() || !session.online || Judge(world_, session).awaits_rights()) return;
+  if (pass.action == Action::suspend && asks_per_topic(*world_.channels.find(session.conn))) return;
   if (!session.has_waiting()) return;
   authorize_queue(world_, session, now);
   world_.delivery.pump(session, now);
 }
 
 void SessionChecks::log_outcome(const Session& session, const SubscriptionCheck& pass) const {
-  if (pass.denied == 0 || pass.action == Action::count) return;
+  if (pass.denied == 0 || !pass.enforces() || pass.is_review()) return;
   world_.log.about(about(session), LogLevel::warning,
                    "client '{}' ({}) with user name '{}' lost {} subscriptions that the ACL denies it{}",
                    session.client_id, session.peername, session.username, pass.denied,
@@ -139,10 +153,10 @@ void SessionChecks::log_outcome(const Session& session, const SubscriptionCheck&
 
 // ---------------------------------------------------------------- subscriptions
 
-/// Active ones from the back, because a removal moves the last subscription into the gap.
+/// Visits the active subscriptions from the back, because a removal moves the last one into the gap.
 bool SessionChecks::judge_subscriptions(Session& session, SubscriptionCheck& pass, Budget& budget, Now now) {
   if (pass.action != Action::preview) restore_delivery_filter(world_, session);
-  if (pass.action >= Action::remove && session.suspension() != nullptr) session.suspension()->expire();
+  if (pass.removes() && session.suspension() != nullptr) session.suspension()->expire();
   Judge judge(world_, session);
   const bool waits = judge.awaits_rights() && pass.action != Action::disinherit;
   const auto judgment = [&](std::string_view filter, SubscriptionOptions options) {
@@ -183,7 +197,7 @@ void SessionChecks::take_suspended(Session& session, SubscriptionCheck& pass, Ju
     ++pass.denied;
     if (pass.on_denied) pass.on_denied(session, filter, options.qos());
     erase_suspended(world_, session, filter);
-    session.lost_subscription = true;
+    session.access.apply(AccessEvent::subscription_lost);
   } else if (judgment != Judgment::allowed) {
     pass.needs_backend = pass.needs_backend || judgment != Judgment::denied;
   } else if (pass.action == Action::preview || !topic::is_exclusive(filter)) {
@@ -197,7 +211,8 @@ void SessionChecks::take_suspended(Session& session, SubscriptionCheck& pass, Ju
 void SessionChecks::take_active(Session& session, SubscriptionCheck& pass, Judgment judgment,
                                 std::string_view filter, SubscriptionOptions options, Now now) {
   if (judgment == Judgment::allowed) return;
-  if (pass.spares_rewritten && world_.config.rewrite_subscribe != nullptr) {
+  // The ACL applies to a filter as the client sent it, so the denial of a rewritten one proves nothing.
+  if (world_.config.rewrite_subscribe != nullptr && (pass.is_review() || !pass.removes())) {
     ++pass.unchecked;
     return;
   }
@@ -212,15 +227,15 @@ void SessionChecks::take_active(Session& session, SubscriptionCheck& pass, Judgm
   if (pass.on_denied) pass.on_denied(session, filter, options.qos());
   if (pass.action == Action::suspend)
     suspend_subscription(world_, session, std::string(filter), options, now);
-  if (pass.action >= Action::remove) revoke_subscription(world_, session, std::string(filter));
+  if (pass.removes()) revoke_subscription(world_, session, std::string(filter));
 }
 
 // ---------------------------------------------------------------- later checks
 
-void SessionChecks::follow_up(Session& session, const SubscriptionCheck& pass, Backends backends, Now now) {
+void SessionChecks::follow_up(Session& session, const SubscriptionCheck& pass, Now now) {
   if (!session.online || !follows_rights(session)) return;
   Channel& channel = *world_.channels.find(session.conn);
-  if (pass.needs_backend && backends == Backends::may_be_queried)
+  if (pass.needs_backend && pass.occasion != Occasion::new_rights)
     authorizing_.refresh_for_session(channel, now);
   Duration delay = recheck_after_failure;
   if (!pass.needs_backend) {
@@ -241,7 +256,7 @@ bool SessionChecks::is_due(Now now) const {
          (!schedule_.empty() && schedule_.begin()->first <= now.mono);
 }
 
-/// Publishers must not be refused for the sake of messages that nobody may read.
+/// A full store refuses publishers, so withheld messages, which nobody may read, give way first.
 void SessionChecks::evict_withheld() {
   for (const auto& [client_id, due] : due_at_) {
     Session* session = world_.sessions.find(client_id);

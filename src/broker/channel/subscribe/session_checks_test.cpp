@@ -55,7 +55,7 @@ class Enforced : public Journal {
   }
   AccessFindings deny(const char* filter) {
     set_denied(filter);
-    return review({.suspends = true});
+    return review({.mode = ReviewMode::suspend});
   }
   void run_disk() {
     write();
@@ -207,7 +207,7 @@ TEST_F(Filtered, RevokingIsFinal) {
   deny("t");
   TestClient& client = login();
   EXPECT_EQ(got(client), "2");
-  review({.removes = true});
+  review({.mode = ReviewMode::remove});
   deny("nothing");
   EXPECT_EQ(got(client), "");
   EXPECT_EQ(rows(RowKind::message), 0);
@@ -255,7 +255,7 @@ TEST_F(Enforced, AMergedSessionIsJudgedFirst) {
 TEST_F(Enforced, AnUndecidedRevocationEndsOnAnotherNode) {
   restart("nothing", false);
   leave_backlog();
-  EXPECT_EQ(review({.removes = true, .has_acl_backends = true}).unchecked, 2U);
+  EXPECT_EQ(review({.mode = ReviewMode::remove, .has_acl_backends = true}).unchecked, 2U);
   move("nothing", false);
   EXPECT_EQ(got(login(backend({{.topics = {{"t"}}}}))), "2");
   TestClient& client = login();
@@ -302,7 +302,7 @@ TEST_F(Enforced, RevocationUnsubscribeAndAnotherUserAreFinal) {
     deny("t");
     TestClient& client = login({}, way == 0 ? "bob" : "ann");
     if (way == 1) client.unsubscribes("t");
-    if (way == 2) review({.removes = true});
+    if (way == 2) review({.mode = ReviewMode::remove});
     EXPECT_EQ(got(client), "2") << way;
     EXPECT_EQ(deny("nothing").resumed, 0U) << way;
     comes("x", 1);
@@ -364,7 +364,9 @@ TEST_F(Enforced, APreviewChangesNothing) {
   const AclRulesPtr rules = compile_acl({AclRule::deny_the_rest()});
   for (const AccessCandidate& one :
        {AccessCandidate{.file = rules}, AccessCandidate{.named = {{AclSubject::username, "ann", rules}}}}) {
-    EXPECT_EQ(review({.candidate = std::make_shared<AccessCandidate>(one)}).subscriptions, 1U);
+    EXPECT_EQ(review({.mode = ReviewMode::preview, .candidate = std::make_shared<AccessCandidate>(one)})
+                  .subscriptions,
+              1U);
     EXPECT_FALSE(review({}).any());
   }
   comes("1", 1);
@@ -392,7 +394,7 @@ TEST_F(Enforced, APageThatIsReadBeforeTheReviewOvertakesNothing) {
   TestClient& client = login().subscribes("third");
   // This suspension makes the session read its withheld messages again.
   h->broker.access().set({.ask = true, .file = compile_acl({{.topics = {{"t"}, {"third"}}}})});
-  h->broker.clients().review_access({.suspends = true}, h->now, [](const auto&) {});
+  h->broker.clients().review_access({.mode = ReviewMode::suspend}, h->now, [](const auto&) {});
   write();
   ASSERT_TRUE(h->broker.journal().wants_pages());
   set_denied("nothing");
