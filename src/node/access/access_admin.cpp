@@ -214,6 +214,10 @@ AccessAdmin::AccessAdmin(const Config& config, SharedTables& shared, SharedWrite
         ports.to_worker(asker.first, Admitted{asker.second, std::move(admission)});
       }) {}
 
+void AccessAdmin::disconnect_all() {
+  tell_workers(ports_, config_.workers, AccessPolicyFailed{});
+}
+
 void AccessAdmin::outdate_rights() {
   tell_workers(ports_, config_.workers, AclSourcesChanged{has_acl_backends()});
 }

@@ -39,6 +39,8 @@ class AccessAdmin final : public ControlPart {
   /// Disconnects the users whose dynamic security has changed; an empty name stands for anonymous clients.
   /// Logins that are under way start again.
   void disconnect_users(AccessRevoked::Names usernames, Now now);
+  /// Tells all clients of this node to use another server.
+  void disconnect_all();
   /// See AccessPolicy::reserves_control.
   void reserve_control_topics(bool reserved);
   bool reserves_control_topics() const { return policy_.reserves_control; }

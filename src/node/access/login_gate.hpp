@@ -1,5 +1,5 @@
 #pragma once
-// Keeps logins out while the node's access policy is incomplete.
+// Keeps clients out while the node's access policy is incomplete.
 
 #include <string>
 
@@ -14,7 +14,7 @@ namespace meshmq::node {
 /// Thread rule: one owner.
 class LoginGate {
  public:
-  /// What the shell has achieved with files and backends.
+  /// How far the shell has got with loading files and starting backends.
   struct Progress {
     std::string refusal{};    ///< why the policy cannot be applied; empty if it can
     bool is_loading = false;  ///< a part of it is still starting
@@ -28,6 +28,14 @@ class LoginGate {
   /// Lets logins pass, wait or fail.
   void update(const Progress& progress, Now now);
 
+  /// Call it after the shell has tried to apply the cluster's settings, and has called update().
+  void schedule_retry(Now now);
+  /// Whether the shell should try again to apply the settings that have failed.
+  bool is_retry_due(Now now) const { return now.mono >= retry_at_; }
+  /// Disconnects all clients if the policy still cannot be applied. They survive the first failure, because
+  /// the rest of a change may be on its way.
+  void retried();
+
   /// The node has joined a cluster, and still applies its former policy.
   bool has_joined() const { return cluster_ != current_cluster(); }
   /// The settings, users and ACL rules of that cluster have not arrived yet.
@@ -40,6 +48,8 @@ class LoginGate {
   AccessAdmin& access_;
   cluster::ClusterId cluster_ = current_cluster();  ///< whose policy applies
   bool sources_changed_ = false;
+  bool is_refusing_ = false;
+  TimePoint retry_at_{};
 };
 
 }  // namespace meshmq::node

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "base/fair_slots.hpp"
 #include "front/peer_address.hpp"
 #include "sasl/digest.hpp"
@@ -21,7 +22,7 @@ namespace {
 /// A login that is queued this long is part of a storm.
 constexpr Duration storm_wait = std::chrono::milliseconds(500);
 
-/// Clients choose the length of these, so long ones take several places of auth.max_pending.
+/// A login with long credentials takes several places of auth.max_pending, which thus bounds the memory.
 std::size_t places_of(const AuthQuestion& question) {
   constexpr std::size_t place_bytes = 2048;
   const std::size_t password_bytes = question.password ? question.password->size() : 0;
@@ -32,6 +33,8 @@ std::size_t places_of(const AuthQuestion& question) {
 
 void PasswordChecks::submit(AuthQuestionId id, const AuthQuestion& question, std::string_view account,
                             Handlers handlers) {
+  MESHMQ_ASSERT(!waiting_.contains(id) && !running_.contains(id), "each check has its own ID");
+  MESHMQ_ASSERT(handlers.start && handlers.skip, "a check may end either way");
   const PasswordQueue::Job job{PasswordCheckId(id.value), share_of_address(question.address),
                                question.username.empty() ? question.client_id : question.username,
                                question.since};
@@ -78,7 +81,7 @@ void PasswordChecks::finished(AuthQuestionId id, bool fits) {
   const Check& check = ended.mapped();
   ++(fits ? counters_.matched : counters_.mismatched);
   places_ -= check.places;
-  // One stall of a thread must not make all old logins look hopeless.
+  // An average, because one stalled thread must not make can_finish() reject all older logins.
   check_time_ = (7 * check_time_ + (now_ - check.started)) / 8;
   queue_.remember(check.job.from, check.job.name, fits);
   if (fits && check.login) remember_match(check);
@@ -88,7 +91,7 @@ void PasswordChecks::finished(AuthQuestionId id, bool fits) {
 void PasswordChecks::tick() {
   expire_logins();
   if (running_.empty()) check_time_ = {};
-  // A check that several clients share is not cancelled while new ones keep joining it.
+  // A check that several clients share is never cancelled while new ones keep joining it, so it ends here.
   while (!waiting_.empty() && now_ - waiting_.begin()->second.job.since >= config_.auth_timeout)
     skip(waiting_.begin()->first, Skipped::busy);
   run_background();
@@ -139,6 +142,7 @@ void PasswordChecks::expire_logins() {
 // ---------------------------------------------------------------- scheduling
 
 PasswordChecks::Check PasswordChecks::take_waiting(AuthQuestionId id) {
+  MESHMQ_ASSERT(waiting_.contains(id), "the queue lists only waiting checks");
   Check check = std::move(waiting_.extract(id).mapped());
   queue_.remove(check.job.id);
   if (check.login) waiting_logins_.erase({*check.login, id});
@@ -160,13 +164,14 @@ bool PasswordChecks::report_skipped() {
   return true;
 }
 
-/// Logins from this time on have at least half of their time left.
+/// Logins that began at this time or later have at least half of their timeout left.
 TimePoint PasswordChecks::cutoff() const {
   const Duration own = config_.auth_timeout;
   return now_ - (now_ < client_timeout_expires_ ? std::min(own, client_timeout_) : own) / 2;
 }
 
-/// A new login always can, so that one very slow hash does not stop all others.
+/// Whether the check would end within auth.timeout. The estimate is capped, so that new logins still start
+/// after one very slow hash.
 bool PasswordChecks::can_finish(const PasswordQueue::Job& job) const {
   return now_ - job.since + std::min(check_time_, config_.auth_timeout / 2) < config_.auth_timeout;
 }

@@ -18,11 +18,22 @@
 
 namespace meshmq::node {
 
-/// The share of auth.max_pending that a client uses: share_of() its address.
+/// The name under which clients from this address share auth.max_pending: see share_of().
 std::string share_of_address(std::string_view address);
 
-/// Threads get only enough checks to keep them busy, so that PasswordQueue decides the order. ADR 0037
-/// explains why a storm ends. Limit: Config::auth_pending_max checks. Thread rule: one owner.
+/// A password hash takes milliseconds, and a whole fleet may log in at once. If threads took the checks in
+/// order of arrival, each would finish after its client had given up, and the retries would keep the queue
+/// full (ADR 0037). This class starts only enough checks to keep the threads busy, lets PasswordQueue choose
+/// the next one, and reuses a match for other logins with the same credentials.
+///
+/// Invariant: each check that is not cancelled gets exactly one call of `start` or `skip`. It is waiting or
+/// running, never both, and `places_` is the sum of the places of all checks. If that exceeds
+/// auth.max_pending, waiting checks are refused.
+///
+/// For example, one worker allows two running checks. Devices A, B and C log in, so C waits. A times out,
+/// and its retry waits as well. When A's first hash matches, the retry is skipped as verified, and C starts.
+///
+/// Thread rule: one owner.
 class PasswordChecks {
  public:
   using Action = std::function<void()>;
@@ -43,9 +54,9 @@ class PasswordChecks {
   void submit(AuthQuestionId id, const AuthQuestion& question, std::string_view account, Handlers handlers);
   /// The client has left. True: the check has not started. Otherwise its result is kept for a retry.
   bool abandon(AuthQuestionId id);
-  /// A running check still needs its finished().
+  /// No handler is called afterwards. If the check is running, its thread must still report finished().
   void cancel(AuthQuestionId id);
-  /// Does nothing for the id of any other request.
+  /// Reports whether the password of a running check `fits`. Other IDs are ignored.
   void finished(AuthQuestionId id, bool fits);
   /// Calls one Handlers::skip; false: none is due. Separate from submit(), whose caller is not reentrant.
   bool report_skipped();
@@ -80,7 +91,7 @@ class PasswordChecks {
   const std::string secret_;
   const TimePoint& now_;
   PasswordQueue queue_;
-  std::map<AuthQuestionId, Check> waiting_;  ///< those in the queue, and those that are left to time out
+  std::map<AuthQuestionId, Check> waiting_;  ///< in `queue_`, or too old to start in time
   std::set<std::pair<LoginDigest, AuthQuestionId>> waiting_logins_;
   std::map<AuthQuestionId, Check> running_;  ///< including cancelled ones
   std::size_t places_ = 0;
@@ -89,7 +100,7 @@ class PasswordChecks {
   VerifiedLogins for_retries_;
   VerifiedLogins cache_;
   Duration check_time_{};      ///< a moving average
-  Duration client_timeout_{};  ///< after which a client last left during its check
+  Duration client_timeout_{};  ///< how long the last client that left during its check had waited
   TimePoint client_timeout_expires_{};
   PasswordCounters counters_;
 };

@@ -64,6 +64,9 @@ class WorkerAccess final : public broker::AdmissionPort {
   void handle(const AccessRevoked& m, Now now) {
     disconnect_revoked(worker_.broker.clients(), worker_.config, m, now);
   }
+  void handle(const AccessPolicyFailed&, Now now) {
+    worker_.broker.clients().send_away(SIZE_MAX, now, [](std::size_t) {});
+  }
 
  private:
   const WorkerContext worker_;

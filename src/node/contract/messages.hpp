@@ -344,6 +344,8 @@ struct CommandsDone {
 struct AclSourcesChanged {
   bool has_backends = false;
 };
+/// The node cannot apply its access policy, so all clients must use another node.
+struct AccessPolicyFailed {};
 struct AnswersForgotten {
   broker::Forgetting what;
 };
@@ -486,6 +488,6 @@ using ToWorker =
           KeepExpired, ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, RepeatReplay,
           DrainGroups, ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues,
           TrimSurplus, HandOverHints, FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed,
-          ToWorkerIntegration, ToWorkerQueues, ToWorkerStreams, CommandsDone>;
+          ToWorkerIntegration, ToWorkerQueues, ToWorkerStreams, CommandsDone, AccessPolicyFailed>;
 
 }  // namespace meshmq::node

@@ -5,11 +5,8 @@
 #include <fstream>
 
 #include "base/hash.hpp"
-#include "broker/broker.hpp"
-#include "broker/clients.hpp"
 #include "net/io/clock.hpp"
 #include "node/tables/shared_settings.hpp"
-#include "node/worker.hpp"
 #include "server/auth/group_probe.hpp"
 #include "server/control/await_orders.hpp"
 #include "server/settings/listener_setup.hpp"
@@ -18,10 +15,6 @@
 namespace meshmq::server {
 
 namespace {
-
-/// A missing file may appear.
-constexpr Duration policy_retry = std::chrono::seconds(2);
-constexpr Duration other_settings_retry = std::chrono::seconds(30);
 
 /// Version 0.3 skips a cluster-wide setting that it cannot read, and would serve clients without it.
 std::string policy_unknown_to_0_3(const node::SharedSettings& shared) {
@@ -67,7 +60,7 @@ Result<void> AccessWiring::start() {
 
 void AccessWiring::reconfigure(const RuntimeConfig::Applied& applied) {
   for (const std::string& key : applied.keys) {
-    // Preconditions know the listeners.
+    // The preconditions of backends can refer to listeners, so they are compiled again.
     if (is_access_key(key) || key.starts_with("listener.")) changed_.insert(key);
     if (key.find("acl_order") != std::string::npos || key == "acl_strict_patterns")
       gate_.acl_sources_changed();
@@ -142,7 +135,7 @@ void AccessWiring::take_cluster_settings() {
   node::SharedSettings& settings = parts_.context.control.shared_settings();
   arrived_.merge(settings.take_changed());
   if (gate_.awaits_cluster(net::read_clock())) return update_gate();
-  // The other members may have restarted since these were set.
+  // A group without `enable` waits for a restart, which the other members may have had since it was set.
   const bool catches_up = gate_.has_joined() || !parts_.context.control.ready();
   gate_.adopt_cluster();
   admin::ConfigValues values;
@@ -150,8 +143,8 @@ void AccessWiring::take_cluster_settings() {
   const admin::Audit::Acting acting(parts_.context.audit, {});
   parts_.conf.cluster_changed(values,
                               catches_up ? RuntimeConfig::NewGroups::start : RuntimeConfig::NewGroups::wait);
-  retry_at_ = net::read_clock().mono + (refusal().empty() ? other_settings_retry : policy_retry);
   update_gate();
+  gate_.schedule_retry(net::read_clock());
 }
 
 std::string AccessWiring::refusal() const {
@@ -174,11 +167,10 @@ void AccessWiring::follow_join() {
 
 void AccessWiring::tick(Now now) {
   follow_join();
-  if ((parts_.conf.has_unapplied() || !failure_.empty()) && now.mono >= retry_at_) {
+  if ((parts_.conf.has_unapplied() || !failure_.empty()) && gate_.is_retry_due(now)) {
     if (!failure_.empty()) apply_or_close();
     take_cluster_settings();
-    // Not at the first failure, when the rest of a change may be on its way.
-    if (!refusal().empty()) disconnect_all();
+    parts_.shell.event([this](node::Control&) { gate_.retried(); });
   }
   if (!parts_.context.control.ready() || !access_.chain().is_open()) return;
   publish_acl_copy(now);
@@ -205,14 +197,6 @@ Result<broker::ReviewOptions> AccessWiring::preview_of(const admin::ConfigValues
       .mode = broker::ReviewMode::preview,
       .candidate = std::make_shared<const broker::AccessCandidate>(std::move(candidate)),
       .candidate_zones = std::make_shared<const broker::Config>(config->node.broker)};
-}
-
-void AccessWiring::disconnect_all() const {
-  for (net::WorkerThread* worker : parts_.workers) {
-    worker->post([](net::WorkerScope& scope) {
-      scope.worker().broker().clients().send_away(SIZE_MAX, scope.now(), [](std::size_t) {});
-    });
-  }
 }
 
 /// The copy follows a file whose content has changed since this node last loaded it. A node that merely has

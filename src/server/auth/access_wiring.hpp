@@ -54,7 +54,6 @@ class AccessWiring final : public admin::AccessControl {
   void describe_listeners(broker::ReviewOptions& options) const;
   Result<void> apply_acl_file();
   void apply_or_close();
-  void disconnect_all() const;
   /// Resumes or suspends the chain.
   void update_gate();
   std::string refusal() const;
@@ -67,11 +66,11 @@ class AccessWiring final : public admin::AccessControl {
   node::AccessReviews& reviews_ = parts_.context.control.reviews();
   node::LoginGate gate_{access_};
   std::set<std::string> arrived_;                 ///< keys of the cluster's table that are not taken yet
-  std::set<std::string> changed_;                 ///< keys that the backends, hook servers or ACL file lack
-  std::string failure_;                           ///< why they do
+  std::set<std::string> changed_;                 ///< keys that are not applied yet
+  std::string failure_;                           ///< why applying them has failed
   std::vector<node::LoginChange> login_changes_;  ///< caused by `changed_`
-  TimePoint retry_at_{};
-  /// A connection knows only the port on which it came, so former ports stay. Empty: listeners share it.
+  /// Listener IDs by port; empty if several listeners share the port. Former ports stay, because a connection
+  /// knows only the port on which it arrived.
   std::map<std::uint16_t, std::string> listener_of_port_;
 };
 
