@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/assert.hpp"
 #include "base/hash.hpp"
 #include "node/cluster_settings.hpp"
 #include "node/recovery_text.hpp"
@@ -68,6 +69,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       upkeep(cluster, durable, messages.delayed(), jobs, alarms, log, now),
       integration(lane_context()),
       list(std::apply([](auto&... part) { return std::vector<ControlPart*>{&part...}; }, all()), log) {
+  MESHMQ_ASSERT(tables.has_all_tables(), "every shared table is owned by a part");
   tables.on_row = [this](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
     cluster.observe(stamp);
     const std::uint64_t change = durable.save(key, stamp, value);

@@ -10,13 +10,13 @@
 #include "admin/context/accounts.hpp"
 #include "admin/context/acl_json.hpp"
 #include "admin/context/formats.hpp"
+#include "admin/data/declaration_data.hpp"
 #include "admin/data/entry_import.hpp"
 #include "admin/data/import_row.hpp"
-#include "admin/data/queue_data.hpp"
 #include "admin/data/rule_data.hpp"
-#include "admin/data/stream_data.hpp"
 #include "admin/dynsec/file.hpp"
 #include "admin/operations/acl.hpp"
+#include "base/assert.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/dynsec/dynamic_security.hpp"
 #include "sasl/base64.hpp"
@@ -27,6 +27,7 @@ namespace meshmq::admin {
 
 namespace {
 
+using cluster::SharedTable;
 using node::Subject;
 using node::SubjectKind;
 
@@ -50,25 +51,23 @@ class Import final : public RowImport {
     damaged_ = head.text("version") == "4.2";
   }
 
-  void write(const std::string& section, const ParsedRow& row, Now now) override {
+  void write(const ImportSection& section, const ParsedRow& row, Now now) override {
     now_ = now;
-    section_ = section;
-    if (section == "queues") return import_queues(context_, boost::json::array(1, row.value), now, report_);
-    if (section == "streams") return import_stream(context_, row.value, now, report_);
-    if (const auto it = definitions_.find(section); it != definitions_.end())
-      return it->value().get_array().push_back(row.value);
+    section_ = section.name;
+    if (section.table == SharedTable::queues) return import_queue(context_, row.value, now, report_);
+    if (section.table == SharedTable::streams) return import_stream(context_, row.value, now, report_);
+    if (section.table == SharedTable::integration)
+      return definitions_[section_].get_array().push_back(row.value);
     passed_over_ = false;
-    const std::string why = section == "retained" ? retained(row.message)
-                            : section == "dynsec" ? dynsec_entry(row.value)
-                                                  : take(section, ImportRow(row.value));
-    Tally& tally = tallies_[section];
+    const std::string why = take(section.table, row);
+    Tally& tally = tallies_[section_];
     ++tally.rows;
     if (why.empty()) {
-      ++report_.imported[section];
+      ++report_.imported[section_];
     } else if (passed_over_ && ++tally.passed_over <= listed_max) {
-      report_.remarks.push_back(fmt::format("{}, row {}: {}", section, tally.rows, why));
+      report_.remarks.push_back(fmt::format("{}, row {}: {}", section_, tally.rows, why));
     } else if (!passed_over_ && ++tally.skipped <= listed_max) {
-      report_.notes.push_back(fmt::format("{}, row {}: skipped, {}", section, tally.rows, why));
+      report_.notes.push_back(fmt::format("{}, row {}: skipped, {}", section_, tally.rows, why));
     }
   }
 
@@ -76,7 +75,7 @@ class Import final : public RowImport {
     now_ = now;
     take_superusers();
     import_definitions(context_, definitions_, now_, report_);
-    for (const char* name : import_sections) note_unlisted(name);
+    for (const ImportSection& section : import_sections()) note_unlisted(section.name);
     for (const char* name : unsupported_sections) note_unsupported(name);
     if (by_login_ && ImportRow(outline_.members).text(login_kind).empty())
       report_.remarks.push_back(
@@ -98,17 +97,29 @@ class Import final : public RowImport {
   EntryImport entry() { return {context_, report_.changes, section_, now_}; }
 
   /// Returns why the row is left out, or nothing.
-  std::string take(const std::string& section, const ImportRow& row) {
-    if (section == "blacklist") return ban(row);
-    if (section == "auth_mnesia") return user(row, row.has("type") ? kind_of(row.text("type")) : by_login());
+  std::string take(SharedTable table, const ParsedRow& parsed) {
+    using enum SharedTable;
+    if (table == retained) return parsed.message ? entry().retained(parsed.message) : "malformed row";
+    if (table == dynamic_security) return dynsec_entry(parsed.value);
+    const ImportRow row(parsed.value);
+    if (table == bans) return ban(row);
+    if (table == users) return user(row, user_kind(row));
+    if (table == scram_users) return scram(row);
+    if (table == acl) return row.has("allow") && !row.has("access") ? rule_of_login(row) : rule(row);
+    if (table == acl_lists) return acl_list(row);
+    if (table == publisher_applications) return application(row, node::Role::publisher);
+    if (table == applications || table == viewer_applications)
+      return application(row, row.text("role") == "publisher" ? node::Role::publisher
+                                                              : role_of(row, table == viewer_applications));
+    MESHMQ_ASSERT(table == administrators || table == viewers, "every exported table can be imported");
+    return administrator(row, role_of(row, table == viewers));
+  }
+
+  SubjectKind user_kind(const ImportRow& row) {
     // EMQ X 4.1's tables have the password of each as 4.3's do.
-    if (section == "auth_clientid") return user(row, SubjectKind::client_id);
-    if (section == "auth_username") return user(row, SubjectKind::username);
-    if (section == "auth_scram") return scram(row);
-    if (section == "acl_mnesia")
-      return row.has("allow") && !row.has("access") ? rule_of_login(row) : rule(row);
-    if (section == "acl_lists") return acl_list(row);
-    return account(section, row);
+    if (section_ == "auth_clientid") return SubjectKind::client_id;
+    if (section_ == "auth_username") return SubjectKind::username;
+    return row.has("type") ? kind_of(row.text("type")) : by_login();
   }
 
   void note_unlisted(const std::string& name) {
@@ -162,14 +173,10 @@ class Import final : public RowImport {
     return stored ? std::string() : stored.error().message;
   }
 
-  std::string account(const std::string& section, const ImportRow& row) {
-    // A row that names a role itself, as the API shows it, never gets more than that.
-    if (section == "publisher_apps" || (section.ends_with("apps") && row.text("role") == "publisher"))
-      return application(row, node::Role::publisher);
-    const bool views = section.starts_with("viewer_") ||
-                       (row.has("role") && row.text("role") != to_string(node::Role::administrator));
-    const node::Role role = views ? node::Role::viewer : node::Role::administrator;
-    return section.ends_with("apps") ? application(row, role) : administrator(row, role);
+  /// A row that names a role itself, as the API shows it, never gets more than that.
+  static node::Role role_of(const ImportRow& row, bool is_viewer) {
+    const bool is_limited = row.has("role") && row.text("role") != to_string(node::Role::administrator);
+    return is_viewer || is_limited ? node::Role::viewer : node::Role::administrator;
   }
 
   std::string application(const ImportRow& row, node::Role role) {
@@ -314,10 +321,6 @@ class Import final : public RowImport {
     return {};
   }
 
-  std::string retained(const mqtt::MessagePtr& message) {
-    return message ? entry().retained(message) : "malformed row";
-  }
-
   Context& context_;
   const JsonOutline& outline_;
   Now now_{};
@@ -344,8 +347,8 @@ std::unique_ptr<RowImport> RowImport::make(Context& context, const JsonOutline& 
   return std::make_unique<Import>(context, outline, mode);
 }
 
-ParsedRow ParsedRow::of(const std::string& section, boost::json::value value, std::size_t bytes) {
-  if (section != "retained") return {std::move(value), {}, bytes};
+ParsedRow ParsedRow::of(const ImportSection& section, boost::json::value value, std::size_t bytes) {
+  if (section.table != SharedTable::retained) return {std::move(value), {}, bytes};
   const auto message =
       mqtt::Message::decode(sasl::from_base64(ImportRow(value).text("message")).value_or(""));
   return {nullptr, message && !(*message)->payload().empty() ? *message : mqtt::MessagePtr(), bytes};

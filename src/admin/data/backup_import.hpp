@@ -18,7 +18,7 @@ struct ParsedRow {
   std::size_t bytes = 0;
 
   /// The expensive part of the work; for a background thread.
-  static ParsedRow of(const std::string& section, boost::json::value value, std::size_t bytes);
+  static ParsedRow of(const ImportSection& section, boost::json::value value, std::size_t bytes);
 };
 
 /// Writes the rows of one document. Thread rule: the control thread.
@@ -27,7 +27,7 @@ class RowImport {
   /// `outline` must outlive it.
   static std::unique_ptr<RowImport> make(Context& context, const JsonOutline& outline, ImportMode mode);
   virtual ~RowImport() = default;
-  virtual void write(const std::string& section, const ParsedRow& row, Now now) = 0;
+  virtual void write(const ImportSection& section, const ParsedRow& row, Now now) = 0;
   /// `done` is called once, perhaps before this returns.
   virtual void finish(Now now, const Imported& done) = 0;
 };

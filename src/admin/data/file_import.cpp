@@ -71,7 +71,7 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
   }
 
   void next_piece() {
-    while (rows_left_ == 0 && sections_opened_ < std::size(import_sections)) open_section();
+    while (rows_left_ == 0 && sections_opened_ < import_sections().size()) open_section();
     if (rows_left_ == 0) return finish();
     in_background(
         context_, [this] { return read_piece(); },
@@ -79,11 +79,11 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
   }
 
   void open_section() {
-    section_ = import_sections[sections_opened_++];
-    if (const auto it = outline_.long_lists.find(section_); it != outline_.long_lists.end()) {
+    section_ = &import_sections()[sections_opened_++];
+    if (const auto it = outline_.long_lists.find(section_->name); it != outline_.long_lists.end()) {
       reader_.emplace(file_, it->second.offset, context_.backups->bytes_max());
       rows_left_ = it->second.rows;
-    } else if (const boost::json::value* list = outline_.members.if_contains(section_);
+    } else if (const boost::json::value* list = outline_.members.if_contains(section_->name);
                list != nullptr && list->is_array()) {
       reader_.emplace(FileSource::of_text(boost::json::serialize(*list)), 1, SIZE_MAX);
       rows_left_ = list->get_array().size();
@@ -96,7 +96,7 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
     while (rows_left_ > 0 && reader_->status() && reader_->offset() < until) {
       const std::uint64_t begin = reader_->offset();
       boost::json::value value = reader_->value();
-      rows.push_back(ParsedRow::of(section_, std::move(value), reader_->offset() - begin));
+      rows.push_back(ParsedRow::of(*section_, std::move(value), reader_->offset() - begin));
       reader_->expect(--rows_left_ == 0 ? ']' : ',');
     }
     return rows;
@@ -108,10 +108,12 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
           fail(Errc::io, "only a part was imported, because the file has changed or cannot be read: " +
                              reader_->status().error().message));
     const auto write = [this](const ParsedRow& row, Now now) {
-      rows_->write(section_, row, now);
+      rows_->write(*section_, row, now);
       // Declaring a queue also opens two lanes, so a slice takes only a few.
       constexpr std::size_t queue_cost_bytes = 32 * 1024;
-      return section_ == "queues" || section_ == "streams" ? row.bytes + queue_cost_bytes : row.bytes;
+      using enum cluster::SharedTable;
+      return section_->table == queues || section_->table == streams ? row.bytes + queue_cost_bytes
+                                                                     : row.bytes;
     };
     run_writes(context_, import_job, writing_each(cursor_over(std::move(rows)), write),
                [self = shared_from_this()] { self->next_piece(); });
@@ -153,7 +155,7 @@ class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
   const std::unique_ptr<RowImport> rows_ = RowImport::make(context_, outline_, mode_);
   std::vector<ConfigChange> changes_;
   std::size_t sections_opened_ = 0;
-  std::string section_;
+  const ImportSection* section_ = nullptr;
   std::optional<JsonFileReader> reader_;
   std::size_t rows_left_ = 0;
 };
@@ -167,13 +169,14 @@ bool begins_like_export(std::string_view beginning) {
   const std::string text = plain_text(beginning);
   if (const std::size_t first = text.find_first_of("{[\""); first == std::string::npos || text[first] != '{')
     return false;
-  const auto has = [&](const char* sign) {
+  const auto has = [&](std::string_view sign) {
     return text.find(fmt::format("\"{}\"", sign)) != std::string::npos;
   };
   // Names such as "users" are too common to justify loading a file that needs no decoding.
   const bool is_encoded = !beginning.starts_with(text.substr(0, 1)) || beginning.find('\0') < 2;
   return has("meshmq") || has("blacklist") || has("acl_mnesia") ||
-         (is_encoded && (has("version") || std::ranges::any_of(import_sections, has)));
+         (is_encoded &&
+          (has("version") || std::ranges::any_of(import_sections(), has, &ImportSection::name)));
 }
 
 void import_dynsec(Context& context, dynsec::File file, ImportMode mode, const Imported& done) {

@@ -8,6 +8,7 @@
 #include "admin/context/configuration.hpp"
 #include "admin/context/context_harness.hpp"
 #include "admin/data/backup_harness.hpp"
+#include "admin/data/export_members.hpp"
 #include "admin/data/json_file.hpp"
 #include "admin/data/rule_data.hpp"
 #include "admin/data/user_import.hpp"
@@ -225,10 +226,29 @@ class BackedUpNode final : public testing::ContextTest {
   Random random_;
 };
 
-// Not exported: delayed messages, traces, topic metrics, login tokens, keys of mock salts, pins,
-// the tokens and keys of single sign-on, Sparkplug births, and backup times.
-static_assert(cluster::shared_tables.size() == 16 + 10,
-              "add the new table to the export and to BackedUpNode");
+TEST(BackupRoundTrip, CoversEveryTableThatIsRegisteredAsExported) {
+  std::map<std::string, std::size_t> imported;
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    BackedUpNode original(seed);
+    original.fill(20);
+    imported.merge(BackedUpNode().restore(original.exported().value()).value().imported);
+  }
+  for (const cluster::SharedTableRow& row : cluster::shared_tables) {
+    if (row.sections == cluster::not_exported) continue;
+    EXPECT_TRUE(imported.contains(std::string(row.sections[0])))
+        << "add the table '" << row.name << "' to the export, the import and BackedUpNode";
+  }
+}
+
+TEST(BackupRoundTrip, SectionsAreImportedInTheReleasedOrder) {
+  std::string names;
+  for (const ImportSection& section : import_sections()) names += section.name + " ";
+  EXPECT_TRUE(names.starts_with(
+      "blacklist apps users viewer_apps viewer_users publisher_apps acl_mnesia acl_lists auth_mnesia "
+      "auth_clientid auth_username auth_scram retained resources shared_actions rules queues dynsec "
+      "streams "))
+      << names;
+}
 
 TEST(BackupRoundTrip, EveryTableComesBackEqual) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {

@@ -50,15 +50,12 @@ enum class SharedTable : std::uint8_t {
   sparkplug_births = 29,
 };
 
-/// How a table is described to operators.
-template <class Table>
-struct TableRow {
-  Table table;
-  std::string_view name;
-  bool guards = false;  ///< controls access: a node that has lost part of it refuses all clients
+struct OwnedTableRow {
+  OwnedTable table;
+  std::string_view name;  ///< for operators
 };
 
-inline constexpr auto owned_tables = std::to_array<TableRow<OwnedTable>>({
+inline constexpr auto owned_tables = std::to_array<OwnedTableRow>({
     {OwnedTable::routes, "routes"},
     {OwnedTable::shared, "rows of shared tables"},
     {OwnedTable::clients, "sessions"},
@@ -67,38 +64,105 @@ inline constexpr auto owned_tables = std::to_array<TableRow<OwnedTable>>({
     {OwnedTable::exclusive, "exclusive subscriptions"},
 });
 
-inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
-    {SharedTable::retained, "retained messages"},
-    {SharedTable::users, "users", true},
-    {SharedTable::scram_users, "SCRAM users", true},
-    {SharedTable::acl, "rules", true},
-    {SharedTable::bans, "bans", true},
-    {SharedTable::dynamic_security, "dynamic security", true},
-    {SharedTable::delayed, "delayed messages"},
-    {SharedTable::applications, "applications", true},
-    {SharedTable::administrators, "administrators", true},
-    {SharedTable::settings, "settings", true},
-    {SharedTable::pins, "pinned settings"},
-    {SharedTable::backups, "backup times"},
-    {SharedTable::traces, "traces"},
-    {SharedTable::topic_metrics, "topic metrics"},
-    {SharedTable::viewer_applications, "viewer applications", true},
-    {SharedTable::viewers, "viewers", true},
-    {SharedTable::publisher_applications, "publisher applications", true},
-    {SharedTable::login_tokens, "login tokens"},
-    {SharedTable::sso_tokens, "single sign-on tokens"},
-    {SharedTable::sso_keys, "single sign-on keys"},
-    {SharedTable::mock_salt_keys, "keys of mock SCRAM salts"},
-    {SharedTable::integration, "SQL rules and resources"},
-    {SharedTable::queues, "queues"},
-    {SharedTable::streams, "streams"},
-    {SharedTable::sparkplug_births, "Sparkplug births"},
-    {SharedTable::acl_lists, "ACL lists", true},
+/// A node that has lost part of a table that controls access refuses all clients.
+enum class Holds : std::uint8_t { data, access };
+
+/// The members of an export that hold a table's rows. Unused entries are empty.
+using ExportSections = std::array<std::string_view, 3>;
+constexpr ExportSections exported_as(std::string_view first, std::string_view second = {},
+                                     std::string_view third = {}) {
+  return {first, second, third};
+}
+inline constexpr ExportSections not_exported{};
+
+/// A backup copies every table. For some, `meshmq restore` also prints the number of rows.
+enum class InBackup : std::uint8_t { copied, counted };
+
+enum class OnDowngrade : std::uint8_t {
+  ignore,             ///< earlier releases read the rows, or keep them without using them
+  report_rows,        ///< each row is an obstacle for releases before `since`
+  check_definitions,  ///< the rows are compared with what the release supports: server/upgrade/release.hpp
+};
+struct DowngradeCheck {
+  OnDowngrade action;
+  std::array<unsigned, 3> since{};
+  std::string_view row_noun{};  ///< precedes a row's key in the report
+  std::string_view feature{};   ///< what earlier releases do not support
+};
+inline constexpr DowngradeCheck no_obstacle{OnDowngrade::ignore};
+inline constexpr DowngradeCheck checked_definitions{OnDowngrade::check_definitions};
+
+/// The constructor has no defaults, so that a new table must decide each point.
+struct SharedTableRow {
+  constexpr SharedTableRow(SharedTable id, std::string_view label, Holds holds, ExportSections in_export,
+                           InBackup in_backup, DowngradeCheck check)
+      : table(id),
+        name(label),
+        guards(holds == Holds::access),
+        sections(in_export),
+        backup(in_backup),
+        downgrade(check) {}
+
+  SharedTable table;
+  std::string_view name;  ///< for operators
+  bool guards;            ///< Holds::access
+  ExportSections sections;
+  InBackup backup;
+  DowngradeCheck downgrade;
+};
+
+/// In the order of an import: restrictions come before users, because clients connect meanwhile. Settings are
+/// not a list, and are applied first.
+inline constexpr auto shared_tables = std::to_array<SharedTableRow>({
+    {SharedTable::bans, "bans", Holds::access, exported_as("blacklist"), InBackup::copied, no_obstacle},
+    {SharedTable::applications, "applications", Holds::access, exported_as("apps"), InBackup::copied,
+     no_obstacle},
+    {SharedTable::administrators, "administrators", Holds::access, exported_as("users"), InBackup::copied,
+     no_obstacle},
+    {SharedTable::viewer_applications, "viewer applications", Holds::access, exported_as("viewer_apps"),
+     InBackup::copied, no_obstacle},
+    {SharedTable::viewers, "viewers", Holds::access, exported_as("viewer_users"), InBackup::copied,
+     no_obstacle},
+    {SharedTable::publisher_applications, "publisher applications", Holds::access,
+     exported_as("publisher_apps"), InBackup::copied,
+     DowngradeCheck{OnDowngrade::report_rows, {0, 3, 0}, "API key", "the role publisher"}},
+    {SharedTable::acl, "rules", Holds::access, exported_as("acl_mnesia"), InBackup::copied, no_obstacle},
+    {SharedTable::acl_lists, "ACL lists", Holds::access, exported_as("acl_lists"), InBackup::copied,
+     no_obstacle},
+    {SharedTable::users, "users", Holds::access, exported_as("auth_mnesia", "auth_clientid", "auth_username"),
+     InBackup::counted, no_obstacle},
+    {SharedTable::scram_users, "SCRAM users", Holds::access, exported_as("auth_scram"), InBackup::copied,
+     no_obstacle},
+    {SharedTable::retained, "retained messages", Holds::data, exported_as("retained"), InBackup::counted,
+     no_obstacle},
+    {SharedTable::integration, "SQL rules and resources", Holds::data,
+     exported_as("resources", "shared_actions", "rules"), InBackup::copied, checked_definitions},
+    {SharedTable::queues, "queues", Holds::data, exported_as("queues"), InBackup::copied,
+     checked_definitions},
+    {SharedTable::dynamic_security, "dynamic security", Holds::access, exported_as("dynsec"),
+     InBackup::copied, no_obstacle},
+    {SharedTable::streams, "streams", Holds::data, exported_as("streams"), InBackup::copied,
+     DowngradeCheck{OnDowngrade::report_rows, {0, 5, 0}, "stream", "streams"}},
+    {SharedTable::settings, "settings", Holds::access, exported_as("settings"), InBackup::copied,
+     no_obstacle},
+    {SharedTable::delayed, "delayed messages", Holds::data, not_exported, InBackup::counted, no_obstacle},
+    {SharedTable::pins, "pinned settings", Holds::data, not_exported, InBackup::copied, no_obstacle},
+    {SharedTable::backups, "backup times", Holds::data, not_exported, InBackup::copied, no_obstacle},
+    {SharedTable::traces, "traces", Holds::data, not_exported, InBackup::copied, no_obstacle},
+    {SharedTable::topic_metrics, "topic metrics", Holds::data, not_exported, InBackup::copied, no_obstacle},
+    {SharedTable::login_tokens, "login tokens", Holds::data, not_exported, InBackup::copied, no_obstacle},
+    {SharedTable::sso_tokens, "single sign-on tokens", Holds::data, not_exported, InBackup::copied,
+     no_obstacle},
+    {SharedTable::sso_keys, "single sign-on keys", Holds::data, not_exported, InBackup::copied, no_obstacle},
+    {SharedTable::mock_salt_keys, "keys of mock SCRAM salts", Holds::data, not_exported, InBackup::copied,
+     no_obstacle},
+    {SharedTable::sparkplug_births, "Sparkplug births", Holds::data, not_exported, InBackup::copied,
+     no_obstacle},
 });
 
 /// nullptr for a table of a later version.
-template <class Table, std::size_t Size>
-constexpr const TableRow<Table>* find_table(const std::array<TableRow<Table>, Size>& tables, Table table) {
+template <class Row, std::size_t Size>
+constexpr const Row* find_table(const std::array<Row, Size>& tables, decltype(Row::table) table) {
   const auto it =
       std::find_if(tables.begin(), tables.end(), [&](const auto& row) { return row.table == table; });
   return it == tables.end() ? nullptr : &*it;

@@ -40,12 +40,13 @@ Result<void> Inventory::add_journal(const ReadPage& read) {
 }
 
 Result<void> Inventory::add_tables(const ReadPage& read) {
-  using enum cluster::SharedTable;
   constexpr std::size_t tombstone_bytes = 17;
-  for (const cluster::SharedTable table : {retained, users, delayed}) {
+  for (const cluster::SharedTableRow& registered : cluster::shared_tables) {
+    if (registered.backup != cluster::InBackup::counted) continue;
+    const cluster::SharedTable table = registered.table;
     const auto counts = [&](const StoreChange& row) {
-      return row.value->size() > tombstone_bytes &&
-             !(table == retained && topic::is_system(std::string_view(row.key).substr(1)));
+      return row.value->size() > tombstone_bytes && !(table == cluster::SharedTable::retained &&
+                                                      topic::is_system(std::string_view(row.key).substr(1)));
     };
     auto counted = for_each_page(read, range_of(StoreArea::rows, table), [&](const StoreBatch& page) {
       rows_[table] += static_cast<std::size_t>(std::ranges::count_if(page, counts));

@@ -18,9 +18,7 @@ namespace {
 
 /// Whether the row affects authentication or authorization.
 bool decides(std::string_view key) {
-  if (key.empty()) return false;
-  const auto* table = cluster::find_table(cluster::shared_tables, static_cast<SharedTable>(key[0]));
-  return table != nullptr && table->guards;
+  return !key.empty() && cluster::controls_access(static_cast<SharedTable>(key[0]));
 }
 
 }  // namespace

@@ -2,7 +2,14 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
+
 namespace meshmq::node {
+
+void SharedTables::add(SharedTable table, cluster::SharedRows& rows) {
+  MESHMQ_ASSERT(find_table(cluster::shared_tables, table) != nullptr, "the table has a row in tables.hpp");
+  tables_[static_cast<std::uint8_t>(table)] = &rows;
+}
 
 std::string SharedTables::key_of(SharedTable table, std::string_view key) {
   std::string result(1, static_cast<char>(table));

@@ -21,10 +21,9 @@ using cluster::SharedTable;
 /// owner.
 class SharedTables final : public cluster::SharedRows {
  public:
-  /// `rows` must outlive this object.
-  void add(SharedTable table, cluster::SharedRows& rows) {
-    tables_[static_cast<std::uint8_t>(table)] = &rows;
-  }
+  /// The table must be in cluster::shared_tables, and `rows` must outlive this object.
+  void add(SharedTable table, cluster::SharedRows& rows);
+  bool has_all_tables() const { return tables_.size() == cluster::shared_tables.size(); }
   /// The table must have been added.
   cluster::SharedRows& rows_of(SharedTable table) { return *tables_.at(static_cast<std::uint8_t>(table)); }
 

@@ -48,11 +48,12 @@ std::vector<std::string> downgrade_obstacles(Version target, const config::Merge
   for (const auto& [id, one] : stored.definitions.actions) report("action " + id, release.lacks(one.action));
   for (const auto& [id, one] : stored.definitions.rules) report("rule " + id, release.lacks(one));
   for (const broker::QueueDefinition& one : stored.queues) report("queue " + one.name, release.lacks(one));
-  for (const std::string& name : stored.streams) {
-    if (!release.knows_key("mq.max_stream_count")) report("stream " + name, {"streams"});
+  for (const auto& [table, names] : stored.reported_rows) {
+    const cluster::DowngradeCheck& check = find_table(cluster::shared_tables, table)->downgrade;
+    if (target >= check.since) continue;
+    for (const std::string& name : names)
+      report(fmt::format("{} {}", check.row_noun, name), {std::string(check.feature)});
   }
-  if (target >= version_0_3) return lines;
-  for (const std::string& id : stored.publisher_keys) report("API key " + id, {"the role publisher"});
   return lines;
 }
 

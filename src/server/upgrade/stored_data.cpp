@@ -15,6 +15,12 @@ namespace {
 /// The format and the stamp, which node::DurableTables writes before a value.
 constexpr std::size_t stored_row_header = 17;
 
+constexpr bool has_checked_definitions(const cluster::SharedTableRow& row) {
+  return row.downgrade.action == cluster::OnDowngrade::check_definitions;
+}
+static_assert(std::ranges::count_if(cluster::shared_tables, has_checked_definitions) == 2,
+              "decode the new table in read_stored_data(), and check it in downgrade_obstacles()");
+
 /// See docs/wire/integration-v1.md.
 void add_stored_definition(rule::Catalog& catalog, std::string_view key, std::string_view value) {
   ByteReader r(key);
@@ -42,10 +48,10 @@ rule::Catalog configured_catalog(const rule::Definitions& definitions) {
 Result<StoredData> read_stored_data(const config::Config& config) {
   using cluster::SharedTable;
   const auto key_of = node::SharedTables::key_of;
-  const std::string prefixes[] = {key_of(SharedTable::retained, "$SYS/brokers/"),
-                                  key_of(SharedTable::integration, ""), key_of(SharedTable::queues, ""),
-                                  key_of(SharedTable::publisher_applications, ""),
-                                  key_of(SharedTable::streams, "")};
+  std::vector<std::string> prefixes = {key_of(SharedTable::retained, "$SYS/brokers/")};
+  for (const cluster::SharedTableRow& row : cluster::shared_tables) {
+    if (row.downgrade.action != cluster::OnDowngrade::ignore) prefixes.push_back(key_of(row.table, ""));
+  }
   const auto peeked = store::peek(config.data_dir + "/store", prefixes);
   if (!peeked) return tl::unexpected<Error>(peeked.error());
   StoredData data{.definitions = configured_catalog(config.rules)};
@@ -56,20 +62,23 @@ Result<StoredData> read_stored_data(const config::Config& config) {
     const auto table = static_cast<SharedTable>(prefixed[0]);
     const std::string key = prefixed.substr(1);
     const std::string_view value = std::string_view(row).substr(stored_row_header);
-    if (table == SharedTable::integration) add_stored_definition(data.definitions, key, value);
-    if (table == SharedTable::queues) queues.apply(key, value);
-    if (table == SharedTable::streams) streams.apply(key, value);
-    if (table == SharedTable::publisher_applications) data.publisher_keys.push_back(key);
-    if (table != SharedTable::retained || key != broker::system_topic(peeked->owner, "version")) continue;
-    data.version_hash = std::to_string(hash_bytes(value));
-    if (const auto message = mqtt::Message::decode(value))
-      data.version = parse_version((*message)->payload());
+    if (table == SharedTable::integration) {
+      add_stored_definition(data.definitions, key, value);
+    } else if (table == SharedTable::queues || table == SharedTable::streams) {
+      (table == SharedTable::queues ? queues : streams).apply(key, value);
+    } else if (table != SharedTable::retained) {
+      data.reported_rows[table].push_back(key);
+    } else if (key == broker::system_topic(peeked->owner, "version")) {
+      data.version_hash = std::to_string(hash_bytes(value));
+      if (const auto message = mqtt::Message::decode(value))
+        data.version = parse_version((*message)->payload());
+    }
   }
   for (const auto& [name, queue] : queues.catalog()->all()) {
     if (!queue.holds_dead_letters) data.queues.push_back(queue);
   }
   for (const auto& [name, stream] : streams.catalog()->all()) {
-    if (!stream.holds_dead_letters) data.streams.push_back(stream.name);
+    if (!stream.holds_dead_letters) data.reported_rows[SharedTable::streams].push_back(stream.name);
   }
   return data;
 }

@@ -62,6 +62,16 @@ TEST(ReleaseList, NamesSettingsAfter02) {
   }
 }
 
+TEST(ReleaseList, NamesRowsOfTablesThatAreNewerThanTheRelease) {
+  using enum cluster::SharedTable;
+  const StoredData stored{.reported_rows = {{publisher_applications, {"k"}}, {streams, {"s"}}}};
+  EXPECT_EQ(downgrade_obstacles(version_0_2, {}, stored),
+            (UpgradeLines{"stream s: version 0.2.0 does not support streams",
+                          "API key k: version 0.2.0 does not support the role publisher"}));
+  EXPECT_EQ(downgrade_obstacles(version_0_4, {}, stored).size(), 1U);
+  EXPECT_EQ(downgrade_obstacles({0, 5, 0}, {}, stored), UpgradeLines());
+}
+
 TEST(ReleaseList, NamesWhatADefinitionNeeds) {
   const rule::Resource hook{.type = "web_hook",
                             .config = R"({"url": "u", "dead_letter_overflow": "x", "y": 1})"};

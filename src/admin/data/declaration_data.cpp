@@ -1,15 +1,18 @@
-#pragma once
-// Imports the declaration of one queue or stream.
+#include "admin/data/declaration_data.hpp"
 
 #include <fmt/format.h>
 
 #include <boost/json/serialize.hpp>
 
-#include "admin/data/backup.hpp"
 #include "admin/queues/views.hpp"
+#include "admin/streams/operations.hpp"
 #include "json/json.hpp"
+#include "node/queues/queue_control.hpp"
+#include "node/streams/stream_control.hpp"
 
 namespace meshmq::admin {
+
+namespace {
 
 /// `declarations` is a QueueDeclarations or a StreamDeclarations, whose own checks also decide a dry run. A
 /// refused row becomes a note.
@@ -34,6 +37,36 @@ void import_declaration(Declarations& declarations, const std::string& section, 
   if (!stored)
     return report.notes.push_back(fmt::format("{}, {}: skipped, {}", section, name, stored.error().message));
   ++report.imported[section];
+}
+
+}  // namespace
+
+Json export_queues(Context& context) {
+  node::QueueControl& queues = context.control.queues();
+  std::vector<Json> rows;
+  for (const auto& [name, queue] : queues.catalog().all()) {
+    if (!queue.holds_dead_letters && !queues.declarations().is_configured(name))
+      rows.push_back(Json::raw(json::to_json(queue_view(queue))));
+  }
+  return Json::array(rows);
+}
+
+void import_queue(Context& context, const boost::json::value& row, Now now, ImportReport& report) {
+  import_declaration(context.control.queues().declarations(), "queues", row, now, report);
+}
+
+std::vector<Json> export_streams(Context& context) {
+  node::StreamControl& streams = context.control.streams();
+  std::vector<Json> rows;
+  for (const auto& [name, stream] : streams.catalog().all()) {
+    if (!streams.declarations().is_configured(name))
+      rows.push_back(Json::raw(json::to_json(stream_view(stream))));
+  }
+  return rows;
+}
+
+void import_stream(Context& context, const boost::json::value& row, Now now, ImportReport& report) {
+  import_declaration(context.control.streams().declarations(), "streams", row, now, report);
 }
 
 }  // namespace meshmq::admin
