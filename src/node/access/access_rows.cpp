@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.hpp"
+#include "base/fields.hpp"
 #include "front/peer_address.hpp"
 #include "node/access/text_pattern.hpp"
 
@@ -16,27 +16,11 @@ namespace {
 constexpr std::uint8_t user_is_superuser = 1;
 constexpr std::uint8_t user_from_bootstrap = 2;
 
-WallMillis read_time(ByteReader& r) {
-  return static_cast<WallMillis>(r.u64());
-}
-void write_time(ByteWriter& w, WallMillis time) {
-  w.u64(static_cast<std::uint64_t>(time));
-}
-
-void write_acl_rule(ByteWriter& w, const AclRow& row) {
-  write_time(w, row.created_at);
-  w.u8(static_cast<std::uint8_t>(row.action));
-  w.u8(row.allow ? 1 : 0);
-}
-
 std::optional<AclRow> read_acl_rule(ByteReader& r) {
   AclRow row;
-  row.created_at = read_time(r);
-  const std::uint8_t action = r.u8();
-  row.allow = r.u8() != 0;
-  if (!r.ok() || action < 1 || action > 3) return std::nullopt;
-  row.action = static_cast<broker::AclAction>(action);
-  return row;
+  FieldReader{r}(row);
+  const auto action = static_cast<unsigned>(row.action);
+  return r.ok() && action >= 1 && action <= 3 ? std::optional(row) : std::nullopt;
 }
 
 /// Returns false if no action would remain; the row is then unchanged.
@@ -123,24 +107,17 @@ std::optional<Subject> Subject::from_key(std::string_view key) {
 }
 
 std::string UserRow::encode() const {
-  std::string bytes;
-  ByteWriter w(bytes);
-  write_time(w, created_at);
-  w.bytes16(hash);
-  if (superuser || from_bootstrap)
-    w.u8(static_cast<std::uint8_t>((superuser ? user_is_superuser : 0) |
-                                   (from_bootstrap ? user_from_bootstrap : 0)));
-  return bytes;
+  const auto flags = static_cast<std::uint8_t>((superuser ? user_is_superuser : 0) |
+                                               (from_bootstrap ? user_from_bootstrap : 0));
+  return flags == 0 ? encode_fields(created_at, hash) : encode_fields(created_at, hash, flags);
 }
 
 std::optional<UserRow> UserRow::decode(std::string_view bytes) {
   ByteReader r(bytes);
   UserRow row;
-  row.created_at = read_time(r);
-  row.hash = r.bytes16();
+  FieldReader{r}(row.created_at, row.hash);
   if (!r.ok()) return std::nullopt;
-  const std::string_view rest = r.rest();
-  const auto flags = static_cast<std::uint8_t>(rest.empty() ? 0 : rest.front());
+  const std::uint8_t flags = r.at_end() ? 0 : r.u8();
   row.superuser = (flags & user_is_superuser) != 0;
   row.from_bootstrap = (flags & user_from_bootstrap) != 0;
   return row;
@@ -155,14 +132,13 @@ void AclRows::put(const AclRow& row) {
 }
 
 std::string AclRows::encode() const {
-  std::string bytes;
-  ByteWriter w(bytes);
   std::vector<AclRow> rows = rows_;
   // Nodes that read only the first verdict must still deny everything that is denied.
   std::stable_sort(rows.begin(), rows.end(),
                    [](const auto& a, const auto& b) { return !a.allow && b.allow; });
   if (rows.size() == 2 && rows[0].allow == rows[1].allow) rows[0].action = broker::AclAction::pubsub;
-  for (const AclRow& row : rows) write_acl_rule(w, row);
+  std::string bytes;
+  FieldWriter(bytes).repeated(rows);
   return bytes;
 }
 
@@ -250,47 +226,19 @@ std::optional<AclListRow> AclListRow::decode(std::string_view bytes) {
 }
 
 std::string BanRow::encode() const {
-  std::string bytes;
-  ByteWriter w(bytes);
-  w.u64(static_cast<std::uint64_t>(at_s));
-  w.u64(static_cast<std::uint64_t>(until_s));
-  w.bytes16(by);
-  w.bytes16(reason);
-  return bytes;
+  return encode_fields(*this);
 }
 
 std::optional<BanRow> BanRow::decode(std::string_view bytes) {
-  ByteReader r(bytes);
-  BanRow row;
-  row.at_s = static_cast<std::int64_t>(r.u64());
-  row.until_s = static_cast<std::int64_t>(r.u64());
-  row.by = r.bytes16();
-  row.reason = r.bytes16();
-  if (!r.ok()) return std::nullopt;
-  return row;
+  return decode_fields<BanRow>(bytes);
 }
 
 std::string ScramRow::encode() const {
-  std::string bytes;
-  ByteWriter w(bytes);
-  write_time(w, created_at);
-  w.u32(verifier.iterations);
-  w.bytes16(verifier.salt);
-  w.bytes16(verifier.stored_key);
-  w.bytes16(verifier.server_key);
-  return bytes;
+  return encode_fields(*this);
 }
 
 std::optional<ScramRow> ScramRow::decode(std::string_view bytes) {
-  ByteReader r(bytes);
-  ScramRow row;
-  row.created_at = read_time(r);
-  row.verifier.iterations = r.u32();
-  row.verifier.salt = r.bytes16();
-  row.verifier.stored_key = r.bytes16();
-  row.verifier.server_key = r.bytes16();
-  if (!r.ok()) return std::nullopt;
-  return row;
+  return decode_fields<ScramRow>(bytes);
 }
 
 std::string scram_key(sasl::Digest digest, std::string_view username) {

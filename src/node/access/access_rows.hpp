@@ -62,6 +62,7 @@ struct AclRow {
   bool allow = false;
 
   friend bool operator==(const AclRow&, const AclRow&) = default;
+  static void fields(auto& io, auto& f) { io(f.created_at, f.action, f.allow); }
 };
 /// All verdicts about a topic: one about both actions, or up to one about each. Key: acl_key().
 class AclRows {
@@ -106,6 +107,7 @@ struct BanRow {
   bool over(WallMillis now) const { return until_s != 0 && until_s * 1000 <= now; }
   std::string encode() const;
   static std::optional<BanRow> decode(std::string_view bytes);
+  static void fields(auto& io, auto& f) { io(f.at_s, f.until_s, f.by, f.reason); }
 };
 
 /// A user's SCRAM credentials. Key: the mechanism's number (u8) and the username.
@@ -115,6 +117,9 @@ struct ScramRow {
 
   std::string encode() const;
   static std::optional<ScramRow> decode(std::string_view bytes);
+  static void fields(auto& io, auto& f) {
+    io(f.created_at, f.verifier.iterations, f.verifier.salt, f.verifier.stored_key, f.verifier.server_key);
+  }
 };
 std::string scram_key(sasl::Digest digest, std::string_view username);
 

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "base/bytes.hpp"
+#include "base/fields.hpp"
 #include "node/tables/decoded_rows.hpp"
 #include "node/tables/shared_writer.hpp"
 #include "sasl/password_hash.hpp"
@@ -69,20 +69,11 @@ std::optional<Application> Application::decode(std::string_view bytes) {
 }
 
 std::string Administrator::encode() const {
-  std::string bytes;
-  ByteWriter w(bytes);
-  w.bytes16(hash);
-  w.bytes16(tags);
-  return bytes;
+  return encode_fields(*this);
 }
 
 std::optional<Administrator> Administrator::decode(std::string_view bytes) {
-  ByteReader r(bytes);
-  Administrator row;
-  row.hash = r.bytes16();
-  row.tags = r.bytes16();
-  if (!r.ok()) return std::nullopt;
-  return row;
+  return decode_fields<Administrator>(bytes);
 }
 
 ApiAccounts::ApiAccounts(SharedTables& shared, SharedWriter& writer)

@@ -51,6 +51,7 @@ struct Administrator {
 
   std::string encode() const;
   static std::optional<Administrator> decode(std::string_view bytes);
+  static void fields(auto& io, auto& f) { io(f.hash, f.tags); }
 };
 
 /// Last-writer-wins tables on every node. An account with an unreadable row cannot log in. Thread rule: one

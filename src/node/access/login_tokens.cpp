@@ -4,7 +4,7 @@
 #include <map>
 #include <vector>
 
-#include "base/bytes.hpp"
+#include "base/fields.hpp"
 #include "node/tables/decoded_rows.hpp"
 #include "node/tables/shared_writer.hpp"
 #include "sasl/digest.hpp"
@@ -20,24 +20,11 @@ std::string login_key(std::string_view token) {
 }  // namespace
 
 std::string LoginRow::encode() const {
-  std::string bytes;
-  ByteWriter w(bytes);
-  w.u64(static_cast<std::uint64_t>(expires_at));
-  w.u8(must_change_password ? 1 : 0);
-  w.bytes16(username);
-  w.bytes16(password_proof);
-  return bytes;
+  return encode_fields(*this);
 }
 
 std::optional<LoginRow> LoginRow::decode(std::string_view bytes) {
-  ByteReader r(bytes);
-  LoginRow row;
-  row.expires_at = static_cast<WallMillis>(r.u64());
-  row.must_change_password = r.u8() != 0;
-  row.username = r.bytes16();
-  row.password_proof = r.bytes16();
-  if (!r.ok()) return std::nullopt;
-  return row;
+  return decode_fields<LoginRow>(bytes);
 }
 
 std::string SsoLoginRow::encode() const {

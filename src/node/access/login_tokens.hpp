@@ -25,6 +25,9 @@ struct LoginRow {
   const std::string& user() const { return username; }
   std::string encode() const;
   static std::optional<LoginRow> decode(std::string_view bytes);
+  static void fields(auto& io, auto& f) {
+    io(f.expires_at, f.must_change_password, f.username, f.password_proof);
+  }
 };
 
 /// The login of an identity provider's user, who has no account here.

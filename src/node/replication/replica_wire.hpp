@@ -1,5 +1,5 @@
 #pragma once
-// The frames of journal replication: docs/wire/copies-v1.md.
+// The frames of journal replication: docs/wire/copies-v1.md. For fields(), see base/fields.hpp.
 
 #include <cstdint>
 #include <map>
@@ -33,6 +33,7 @@ struct LogPosition {
     return log == other.log && std::tie(term, batch) >= std::tie(other.term, other.batch);
   }
   friend bool operator==(const LogPosition&, const LogPosition&) = default;
+  static void fields(auto& io, auto& f) { io(f.log, f.term, f.batch); }
 };
 
 /// Gossiped by all nodes; both numbers only grow.
@@ -58,6 +59,7 @@ struct ReplicaInfo {
 
   /// Promoting this replica covers everything up to this position.
   LogPosition reach() const { return {position.log, position.term, exact ? UINT64_MAX : position.batch}; }
+  static void fields(auto& io, auto& f) { io(f.primary, f.position, f.state, f.exact, f.included_by); }
 };
 
 /// Pairs of running nodes: the first one's routes do not reach the second.
@@ -77,6 +79,7 @@ struct Report {
   std::vector<ReplicaInfo> replicas{};
   JournalStatuses statuses{};
   BrokenLinks broken_links{};
+  static void fields(auto& io, auto& f);
 };
 /// Changed rows, or rows of the initial sync. The pieces of one batch are applied together.
 struct Rows {
@@ -86,28 +89,36 @@ struct Rows {
   bool complete = false;     ///< the initial sync, or the catch-up, is complete
   LogPosition position{};
   std::string_view rows{};
+  static void fields(auto& io, auto& f) {
+    io(f.replica, f.number, f.complete, f.position);
+    io.bytes32(f.rows);
+  }
 };
 struct Replicated {
   static constexpr PeerFrame kind = PeerFrame::replicated;
   ReplicaId replica = 0;
   std::uint64_t number = 0;  ///< 0: one more piece has arrived
+  static void fields(auto& io, auto& f) { io(f.replica, f.number); }
 };
 /// The primary continues without this replica.
 struct Released {
   static constexpr PeerFrame kind = PeerFrame::replica_released;
   ReplicaId replica = 0;
+  static void fields(auto& io, auto& f) { io(f.replica); }
 };
 /// The primary wants to continue a replica that it has released.
 struct Resume {
   static constexpr PeerFrame kind = PeerFrame::replica_resume;
   ReplicaId replica = 0;
   std::uint64_t number = 0;  ///< in the sequence of the replica's Rows, which continues after it
+  static void fields(auto& io, auto& f) { io(f.replica, f.number); }
 };
 struct Position {
   static constexpr PeerFrame kind = PeerFrame::replica_position;
   ReplicaId replica = 0;
   std::uint64_t number = 0;
   LogPosition position{};  ///< all zero: the replica cannot be continued
+  static void fields(auto& io, auto& f) { io(f.replica, f.number, f.position); }
 };
 /// Instead of a page of the initial sync, which an older replica may have: the rows in [from, to).
 struct PageOffer {
@@ -117,6 +128,12 @@ struct PageOffer {
   std::string to;
   std::uint64_t rows = 0;
   std::uint64_t checksum = 0;
+  static void fields(auto& io, auto& f) {
+    io(f.replica);
+    io.bytes32(f.from);
+    io.bytes32(f.to);
+    io(f.rows, f.checksum);
+  }
 };
 struct PageReused {
   static constexpr PeerFrame kind = PeerFrame::page_reused;
@@ -124,38 +141,45 @@ struct PageReused {
 
   ReplicaId replica = 0;
   Outcome outcome = Outcome::no_replica;
+  static void fields(auto& io, auto& f) { io(f.replica, f.outcome); }
 };
 /// The replicas that a node has but does not report: see HeldBackReplicas.
 struct HeldBack {
   static constexpr PeerFrame kind = PeerFrame::held_back;
   std::vector<LogPosition> positions{};
+  static void fields(auto& io, auto& f) { io.repeated(f.positions); }
 };
 /// A client needs a session of this primary.
 struct Promote {
   static constexpr PeerFrame kind = PeerFrame::promote;
   std::string primary;
   Duration delay{0};  ///< for the primary to return; older nodes ignore it
+  static void fields(auto& io, auto& f);
 };
 /// A client waits for the replica that is being promoted.
 struct SessionWanted {
   static constexpr PeerFrame kind = PeerFrame::session_wanted;
   std::string client_id;
+  static void fields(auto& io, auto& f) { io(f.client_id); }
 };
 /// The replica at this position has no session of that client, or the session is running by now.
 struct SessionAbsent {
   static constexpr PeerFrame kind = PeerFrame::session_absent;
   std::string client_id;
   LogPosition position{};
+  static void fields(auto& io, auto& f) { io(f.client_id, f.position); }
 };
 /// Messages that the primary of a promoted replica may already have routed.
 struct Duplicates {
   static constexpr PeerFrame kind = PeerFrame::duplicates;
   std::vector<std::uint64_t> ids;
+  static void fields(auto& io, auto& f) { io.repeated(f.ids); }
 };
 /// `cluster verify` asks a primary to compare its replicas.
 struct Verify {
   static constexpr PeerFrame kind = PeerFrame::replica_verify;
   std::uint64_t id = 0;
+  static void fields(auto& io, auto& f) { io(f.id); }
 };
 /// The result for one replica.
 struct Finding {
@@ -165,12 +189,17 @@ struct Finding {
   Outcome outcome = Outcome::incomplete;
   std::uint64_t rows = 0;
   std::uint64_t unequal = 0;
+  static void fields(auto& io, auto& f) { io(f.replica_node, f.outcome, f.rows, f.unequal); }
 };
 struct Verified {
   static constexpr PeerFrame kind = PeerFrame::replica_verified;
   std::uint64_t id = 0;
   bool done = false;  ///< false: a progress report without findings
   std::vector<Finding> findings{};
+  static void fields(auto& io, auto& f) {
+    io(f.id, f.done);
+    io.repeated(f.findings);
+  }
 };
 /// Checksums of the rows in [from, to), after all Rows sent so far.
 struct Sums {
@@ -180,12 +209,14 @@ struct Sums {
   std::string from;
   std::string to;
   std::map<std::string, std::uint64_t> rows{};  ///< keys, and the hashes of their values
+  static void fields(auto& io, auto& f);
 };
 /// How many rows of that page differ in the replica.
 struct Unequal {
   static constexpr PeerFrame kind = PeerFrame::replica_unequal;
   std::uint64_t page = 0;
   std::uint64_t rows = 0;
+  static void fields(auto& io, auto& f) { io(f.page, f.rows); }
 };
 using Frame =
     std::variant<Report, Rows, Replicated, Released, Resume, Position, Promote, SessionWanted, SessionAbsent,
