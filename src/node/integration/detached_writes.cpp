@@ -4,12 +4,15 @@
 #include <set>
 #include <utility>
 
+#include "base/assert.hpp"
+
 namespace meshmq::node {
 
-void DetachedWrites::detach(const LaneWrite& write, std::span<const std::size_t> indexes,
-                            std::vector<LaneEntry>& entries) {
+void DetachedWrites::detach(LaneWrite write, std::vector<LaneEntry>& entries) {
+  const std::vector<std::size_t> indexes = std::exchange(write.indexes, {});
+  write.is_detached = true;
   Detached& detached = writes_[write.began];
-  detached.write = write;
+  detached.write = std::move(write);
   for (const std::size_t index : indexes)
     detached.keys.emplace(rule::order_of(*entries[index].record), false);
   std::size_t position = 0;
@@ -21,7 +24,8 @@ void DetachedWrites::detach(const LaneWrite& write, std::span<const std::size_t>
   }
 }
 
-void DetachedWrites::update(std::uint64_t began, rule::BatchResult result) {
+void DetachedWrites::update(SinkStamp began, rule::BatchResult result) {
+  MESHMQ_ASSERT(writes_.contains(began), "a result belongs to a write that is still running");
   writes_.at(began).result = std::move(result);
 }
 
@@ -55,12 +59,13 @@ DetachedWrites::Part DetachedWrites::split(Detached& detached, rule::BatchResult
     entries.push_back(std::exchange(one.entry, {}));
     if (!one.position) continue;
     const std::size_t at = *one.position;
-    if (reasons.contains(at)) part.result.rejections.emplace_back(*reasons[at]).index = part.indexes.size();
+    if (reasons.contains(at))
+      part.result.rejections.emplace_back(*reasons[at]).index = part.write.indexes.size();
     if (result.refusal && result.refusal->index == at)
-      part.result.refusal = {part.indexes.size(), result.refusal->error, result.refusal->record};
+      part.result.refusal = {part.write.indexes.size(), result.refusal->error, result.refusal->record};
     part.result.outcomes.push_back(at < result.outcomes.size() ? result.outcomes[at] : rule::Outcome::retry);
     if (!result.kept_together.empty()) part.result.kept_together.push_back(result.kept_together[at]);
-    part.indexes.push_back(entries.size() - 1);
+    part.write.indexes.push_back(entries.size() - 1);
   }
   std::erase_if(detached.held, [](const Held& one) { return !one.entry.record; });
   return part;

@@ -3,7 +3,6 @@
 
 #include <map>
 #include <optional>
-#include <span>
 #include <vector>
 
 #include "node/integration/lane_entry.hpp"
@@ -21,13 +20,13 @@ class DetachedWrites {
   /// Some keys of a write, as if they had been a write of their own.
   struct Part {
     LaneWrite write{};
-    std::vector<std::size_t> indexes{};  ///< of the lane's entries
     rule::BatchResult result{};
   };
 
-  /// Takes the entries at `indexes`, and all others with their keys. Empty entries remain.
-  void detach(const LaneWrite& write, std::span<const std::size_t> indexes, std::vector<LaneEntry>& entries);
-  void update(std::uint64_t began, rule::BatchResult result);
+  /// Takes the entries of the write, and all others with the same keys. It leaves empty entries behind.
+  void detach(LaneWrite write, std::vector<LaneEntry>& entries);
+  /// Stores a result for take_ended(). The write must be here, so it cannot have had its final result.
+  void update(SinkStamp began, rule::BatchResult result);
   /// Appends the entries of keys that are no longer being written. Call it until it returns nothing.
   std::optional<Part> take_ended(std::vector<LaneEntry>& entries);
   /// Takes a new record if its key is here, and may add a request to park those that follow.
@@ -44,7 +43,7 @@ class DetachedWrites {
     std::optional<std::size_t> position{};  ///< in the write
   };
   struct Detached {
-    LaneWrite write{};
+    LaneWrite write{};  ///< without indexes
     std::vector<Held> held{};
     std::map<broker::OrderingKey, bool> keys{};  ///< whether later records are parked
     std::optional<rule::BatchResult> result{};   ///< until take_ended()
@@ -54,7 +53,7 @@ class DetachedWrites {
 
   static Part split(Detached& detached, rule::BatchResult result, std::vector<LaneEntry>& entries);
 
-  std::map<std::uint64_t, Detached> writes_;  ///< by LaneWrite::began
+  std::map<SinkStamp, Detached> writes_;  ///< by LaneWrite::began
 };
 
 }  // namespace meshmq::node

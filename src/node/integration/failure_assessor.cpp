@@ -21,9 +21,9 @@ FailureFacts FailureAssessor::facts_of(const LaneEntry& entry, const mqtt::Messa
   if (outcome == rule::Outcome::retry) return facts;
   const auto add = [&facts](FailureFacts one, bool is_true) { facts |= is_true ? one : 0; };
   const BlockingRecords::Blocker* blocker = blocking_.find(record);
-  const Duration give_up_after = evidence_.options.give_up_after.value_or(evidence_.default_give_up_after);
+  const Duration give_up_after = policy_.options.give_up_after.value_or(policy_.default_give_up_after);
   add(fact::has_fallback, has_fallbacks(record));
-  add(fact::orphan, evidence_.is_orphan(record));
+  add(fact::orphan, policy_.is_orphan(record));
   add(fact::skipped, blocker != nullptr && blocker->skipped);
   add(fact::no_room, lacks_room(record));
   add(fact::first_failure, !entry.failure);
@@ -38,19 +38,19 @@ FailureFacts FailureAssessor::facts_of(const LaneEntry& entry, const mqtt::Messa
 
 bool FailureAssessor::is_past_reject_after(const LaneEntry& entry, rule::Outcome outcome,
                                            TimePoint now) const {
-  const Duration limit = evidence_.options.reject_after;
+  const Duration limit = policy_.options.reject_after;
   if (outcome != rule::Outcome::rejected)
     return entry.failure && now >= entry.failure->since + std::max(limit, patience);
-  return limit == Duration(0) || (evidence_.rejecting_since && now >= *evidence_.rejecting_since + limit);
+  return limit == Duration(0) || evidence_.has_rejected_all_for(limit, now);
 }
 
 /// A probe directly follows a failed retry, so it breaks a client's order only if the destination recovers
-/// between the two. That would be likely with a record that hangs, so it is passed only after the
-/// resource's own give_up_after, or a day.
+/// between the two. That is likely if the retry has timed out. Such a record is therefore overtaken only
+/// after the resource's own give_up_after, or after a day.
 bool FailureAssessor::may_overtake(const LaneEntry& oldest, TimePoint now) const {
   const LaneEntry::Failure& failure = *oldest.failure;
   if (failure.outcome == rule::Outcome::unanswered) {
-    const Duration limit = evidence_.options.give_up_after.value_or(std::chrono::hours(24));
+    const Duration limit = policy_.options.give_up_after.value_or(std::chrono::hours(24));
     if (!blocking_.has_failed_for(*oldest.record, limit, now)) return false;
   } else if (failure.outcome == rule::Outcome::rejected || evidence_.has_known_fault(*oldest.record)) {
     return true;
@@ -60,21 +60,20 @@ bool FailureAssessor::may_overtake(const LaneEntry& oldest, TimePoint now) const
 }
 
 Duration FailureAssessor::patience_with(const LaneEntry& entry) const {
-  if (has_fallbacks(*entry.record) || evidence_.is_orphan(*entry.record) ||
-      evidence_.faulty_actions.contains(rule::action_key(*entry.record)))
+  if (has_fallbacks(*entry.record) || policy_.is_orphan(*entry.record) ||
+      evidence_.has_faulty_action(*entry.record))
     return patience;
-  const auto action = evidence_.action_success.find(rule::action_key(*entry.record));
-  return action != evidence_.action_success.end() && action->second > entry.failure->first ? record_patience
-                                                                                           : action_patience;
+  return evidence_.has_action_success_after(*entry.record, entry.failure->first) ? record_patience
+                                                                                 : action_patience;
 }
 
 bool FailureAssessor::lacks_room(const mqtt::Message& record) const {
-  return (evidence_.dead_letters_full && !has_fallbacks(record)) ||
+  return (policy_.dead_letters_full && !has_fallbacks(record)) ||
          refused_actions_.contains(rule::action_key(record));
 }
 
 std::string_view FailureAssessor::lack_of_room(std::optional<std::uint64_t> action) const {
-  if (evidence_.dead_letters_full) return "max_dead_letter_bytes is reached";
+  if (policy_.dead_letters_full) return "max_dead_letter_bytes is reached";
   const auto refused = action ? refused_actions_.find(*action) : refused_actions_.begin();
   return refused == refused_actions_.end() ? std::string_view() : to_string(refused->second);
 }

@@ -16,14 +16,14 @@ class FailureAssessor {
  public:
   /// How long a record fails before a later one of its client is tried, or its fallback runs.
   static constexpr Duration patience{5000};
-  /// How long an error without a known cause is retried while others of its action succeed, and while only
-  /// other actions do.
+  /// How long an error without a known cause is retried while other records of its action succeed.
   static constexpr Duration record_patience{15'000};
+  /// The same while only other actions succeed.
   static constexpr Duration action_patience{30'000};
 
-  /// Both arguments must outlive the assessor.
-  FailureAssessor(const SinkEvidence& evidence, const BlockingRecords& blocking)
-      : evidence_(evidence), blocking_(blocking) {}
+  /// All arguments must outlive the assessor.
+  FailureAssessor(const SinkPolicy& policy, const SinkEvidence& evidence, const BlockingRecords& blocking)
+      : policy_(policy), evidence_(evidence), blocking_(blocking) {}
 
   /// See LaneState::refused_actions.
   void set_refused_actions(const RefusedActions& actions) { refused_actions_ = actions; }
@@ -42,6 +42,7 @@ class FailureAssessor {
   bool is_past_reject_after(const LaneEntry& entry, rule::Outcome outcome, TimePoint now) const;
   Duration patience_with(const LaneEntry& entry) const;
 
+  const SinkPolicy& policy_;
   const SinkEvidence& evidence_;
   const BlockingRecords& blocking_;
   RefusedActions refused_actions_;

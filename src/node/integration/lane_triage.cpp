@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "base/assert.hpp"
+
 namespace meshmq::node {
 
 namespace {
@@ -34,18 +36,14 @@ void LaneTriage::start_over() {
   for (Entry& entry : entries_) entry.failure.reset();
   interrupted_ = false;
   planner_.start_over();
-  evidence_.streak = 0;
-  evidence_.rejecting_since.reset();
-  evidence_.faulty_actions.clear();
-  evidence_.action_success.clear();
+  evidence_.start_over();
   blocking_.reset_times();
   retry_now();
-  evidence_.key_pauses = 0;
   if (std::exchange(has_paused_keys_, false)) recall(blocking_.select({}));
 }
 
 bool LaneTriage::is_failing() const {
-  return interrupted_ || first_parked_ > evidence_.success ||
+  return interrupted_ || (first_parked_ && !evidence_.has_success_after(*first_parked_)) ||
          std::ranges::any_of(entries_, [](const Entry& entry) {
            return entry.is_suspect() && !entry.failure->others_succeed_since;
          });
@@ -55,11 +53,11 @@ bool LaneTriage::ask_for_more() {
   if (std::ranges::all_of(entries_, &Entry::is_doomed)) return true;
   const auto holds_up_key = [](const Entry& entry) { return entry.is_suspect() || entry.is_kept(); };
   if (std::ranges::none_of(entries_, holds_up_key)) return false;
-  // One huge record must not hide the records behind it.
+  // The first record is not counted, so that a huge one cannot keep the lane from reading others.
   std::size_t bytes = 0;
   for (std::size_t i = 1; i < entries_.size(); ++i) bytes += entries_[i].record->footprint();
   if (entries_.size() < records_max && bytes < bytes_max) return true;
-  if (is_writing() || bytes >= 8 * bytes_max) return false;
+  if (current_ || bytes >= 8 * bytes_max) return false;
   std::map<broker::OrderingKey, const Entry*> suspects;
   for (const Entry& entry : entries_) {
     if (entry.is_suspect()) suspects.emplace(rule::order_of(*entry.record), &entry);
@@ -73,42 +71,48 @@ bool LaneTriage::ask_for_more() {
 // ---------------------------------------------------------------- what to write
 
 std::optional<SinkWrite> LaneTriage::next(TimePoint now) {
-  if (is_writing()) return std::nullopt;
+  if (current_) return std::nullopt;
   review(now);
   if (planner_.is_backing_off(now)) return std::nullopt;
-  // Ordinary writes and the retries of parked keys take turns.
-  const bool retries_are_due =
-      retries_.is_due(now) && now >= evidence_.retries_wait_until && !detached_.has_retries();
-  if (std::exchange(write_.of_retries, false) || !retries_are_due) writing_ = planner_.choose(now);
-  if (!is_writing() && retries_are_due) {
-    write_.of_retries = true;
-    take_retries();
-    writing_ = planner_.choose_retries();
-  }
-  return is_writing() ? std::optional(begin_write(now)) : std::nullopt;
+  current_ = choose_write(now);
+  return current_ ? std::optional(begin_write(*current_, now)) : std::nullopt;
 }
 
-SinkWrite LaneTriage::begin_write(TimePoint now) {
-  write_ = {++evidence_.clock, evidence_.success, evidence_.streak == 0, write_.of_retries, now};
-  write_.is_repetition = entries_[writing_[0]].is_kept();
-  SinkWrite write{.was_parked = write_.of_retries,
-                  .may_detach = write_.of_retries || !planner_.is_probing(),
-                  .serial = write_.began,
-                  .is_repetition = write_.is_repetition,
+/// Ordinary writes and the retries of parked keys take turns.
+std::optional<LaneWrite> LaneTriage::choose_write(TimePoint now) {
+  const bool retries_are_due =
+      retries_.is_due(now) && !evidence_.defers_retries(now) && !detached_.has_retries();
+  LaneWrite write;
+  if (has_just_retried_ || !retries_are_due) write.indexes = planner_.choose(now);
+  has_just_retried_ = write.of_retries = write.indexes.empty() && retries_are_due;
+  if (write.of_retries) {
+    take_retries();
+    write.indexes = planner_.choose_retries();
+  }
+  return write.indexes.empty() ? std::nullopt : std::optional(std::move(write));
+}
+
+SinkWrite LaneTriage::begin_write(LaneWrite& write, TimePoint now) {
+  evidence_.note_write(write, now);
+  write.is_repetition = entries_[write.indexes[0]].is_kept();
+  SinkWrite batch{.was_parked = write.of_retries,
+                  .may_detach = write.of_retries || !planner_.is_probing(),
+                  .serial = write.began.value,
+                  .is_repetition = write.is_repetition,
                   .batch_failures = UINT32_MAX};
-  const bool may_skip = !evidence_.faulty_actions.empty() && !planner_.is_retrying();
-  write.records.reserve(writing_.size());
-  for (const std::size_t index : writing_) {
+  const bool may_skip = evidence_.has_faulty_actions() && !planner_.is_retrying();
+  batch.records.reserve(write.indexes.size());
+  for (const std::size_t index : write.indexes) {
     Entry& entry = entries_[index];
-    write.records.push_back(entry.record);
-    write.batch_failures = std::min(write.batch_failures, entry.batch_failures);
+    batch.records.push_back(entry.record);
+    batch.batch_failures = std::min(batch.batch_failures, entry.batch_failures);
     entry.skippable =
         may_skip && evidence_.has_known_fault(*entry.record) && !assessor_.lacks_room(*entry.record);
-    if (may_skip) write.skippable.push_back(entry.skippable);
-    // Until another record has succeeded, retries and probes must take turns.
-    if (entry.failure && evidence_.success < entry.failure->last) write.may_detach = false;
+    if (may_skip) batch.skippable.push_back(entry.skippable);
+    // Until another record has succeeded, the lane waits for this retry, so that a probe can follow it.
+    if (entry.failure && !evidence_.has_success_after(entry.failure->last)) batch.may_detach = false;
   }
-  return write;
+  return batch;
 }
 
 void LaneTriage::take_retries() {
@@ -116,7 +120,8 @@ void LaneTriage::take_retries() {
     entries_.push_back({std::move(one.record), nullptr, one.attempts, true});
 }
 
-/// A key that now has another kind of failure stays here for comparison.
+/// Returns to KeyRetries the entries that a retry has not reached. A key whose retry has failed without being
+/// parked again stays in the triage, where it is compared with other keys.
 void LaneTriage::return_retries() {
   std::unordered_set<broker::OrderingKey> suspects;
   std::vector<KeyRetries::Retry> untried;
@@ -129,15 +134,16 @@ void LaneTriage::return_retries() {
   retries_.end_write(std::move(untried));
 }
 
-/// Applies what all lanes have learned to the earlier failures.
+/// Judges earlier failures again by the latest evidence, and removes the entries whose records have left.
 void LaneTriage::review(TimePoint now) {
-  std::erase_if(evidence_.faulty_actions, [&](const auto& action) { return action.second.until <= now; });
+  MESHMQ_ASSERT(!current_, "the entries must keep their positions during a write");
+  evidence_.expire_faults(now);
   for (Entry& entry : entries_) {
     if (!entry.failure) continue;
     Failure& failure = *entry.failure;
-    if (!failure.others_succeed_since && evidence_.success_began > failure.first)
+    if (!failure.others_succeed_since && evidence_.has_successful_write_after(failure.first))
       failure.others_succeed_since = now;
-    if (failure.doomed && (failure.first <= evidence_.general_failure || assessor_.lacks_room(*entry.record)))
+    if (failure.doomed && (evidence_.has_outage_since(failure.first) || assessor_.lacks_room(*entry.record)))
       failure.doomed = false;
     if (!failure.doomed || (!failure.others_succeed_since && now < failure.since + rejection_wait)) continue;
     if (failure.others_succeed_since) evidence_.note_fault(entry, now);
@@ -148,60 +154,54 @@ void LaneTriage::review(TimePoint now) {
 
 // ---------------------------------------------------------------- what a result means
 
-void LaneTriage::settle(rule::BatchResult result, TimePoint now) {
-  write_.lane_time = std::chrono::duration_cast<Duration>(now - write_.began_at);
-  if (result.running.empty()) {
-    const bool has_parked = apply(std::move(result), now);
-    write_.of_retries ? plan_retries(has_parked, now) : plan(has_parked, false, now);
-  } else {
-    detach(std::move(result));
-  }
-  settle_detached(now);
-}
-
 void LaneTriage::settle(std::uint64_t serial, rule::BatchResult result, TimePoint now) {
-  if (is_writing() && serial == write_.began) return settle(std::move(result), now);
-  detached_.update(serial, std::move(result));
-  // The entries must keep their indexes during a write.
-  if (!is_writing()) settle_detached(now);
+  if (current_ && current_->began == SinkStamp(serial)) {
+    LaneWrite write = *std::exchange(current_, std::nullopt);
+    write.lane_time = std::chrono::duration_cast<Duration>(now - write.began_at);
+    if (result.running.empty()) {
+      finish(write, std::move(result), now);
+    } else {
+      detach(std::move(write), std::move(result));
+    }
+  } else {
+    detached_.update(SinkStamp(serial), std::move(result));
+  }
+  // The results of detached writes wait for the current write, because they move entries.
+  if (!current_) settle_detached(now);
 }
 
-void LaneTriage::detach(rule::BatchResult result) {
-  if (write_.of_retries) take_retries();
-  detached_.detach(write_, writing_, entries_);
-  detached_.update(write_.began, std::move(result));
-  if (write_.of_retries) return return_retries();
-  planner_.note_detached();
+void LaneTriage::detach(LaneWrite write, rule::BatchResult result) {
+  MESHMQ_ASSERT(result.running.size() == write.indexes.size(), "an interim result describes every record");
+  const SinkStamp began = write.began;
+  const bool of_retries = write.of_retries;
+  if (of_retries) take_retries();
+  detached_.detach(std::move(write), entries_);
+  detached_.update(began, std::move(result));
+  of_retries ? return_retries() : planner_.note_detached();
 }
 
 void LaneTriage::settle_detached(TimePoint now) {
   while (std::optional<DetachedWrites::Part> part = detached_.take_ended(entries_)) {
-    if (part->indexes.empty()) {
-      pause(part->result, {}, now);
-      continue;
-    }
-    const LaneWrite last = std::exchange(write_, part->write);
-    writing_ = std::move(part->indexes);
-    const bool has_parked = apply(std::move(part->result), now);
-    if (write_.of_retries) {
-      // Retries that have waited in vain for a connection say nothing about the destination.
-      const bool was_interrupted = interrupted_;
-      plan_retries(has_parked, now);
-      interrupted_ = interrupted_ && was_interrupted;
+    if (part->write.indexes.empty()) {
+      // No record has ended, so the pause counts against the lane's latest write.
+      pause(has_just_retried_, part->result, {}, now);
     } else {
-      plan(has_parked, true, now);
+      finish(part->write, std::move(part->result), now);
     }
-    write_ = last;
   }
-  writing_.clear();
   review(now);
 }
 
+void LaneTriage::finish(const LaneWrite& write, rule::BatchResult result, TimePoint now) {
+  const bool has_parked = apply(write, std::move(result), now);
+  write.of_retries ? plan_retries(write, has_parked, now) : plan(write, has_parked, now);
+}
+
 /// Returns whether single keys have held up the write.
-bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
-  keep_together(result);
-  result.outcomes.resize(writing_.size(), rule::Outcome::retry);
-  planner_.divide(result, writing_, write_.of_retries);
+bool LaneTriage::apply(const LaneWrite& write, rule::BatchResult result, TimePoint now) {
+  keep_together(write, result);
+  result.outcomes.resize(write.indexes.size(), rule::Outcome::retry);
+  planner_.divide(result, write);
   std::ranges::sort(result.rejections, {}, &rule::BatchResult::Rejection::index);
   auto why = result.rejections.begin();
   Blocked blocked;
@@ -209,8 +209,8 @@ bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
   // A write that meets a blocked key ends early, which says nothing about its other records.
   const bool is_partial = !result.rejections.empty() && std::ranges::any_of(result.outcomes, may_block_key) &&
                           std::ranges::count(result.outcomes, rule::Outcome::written) != 0;
-  for (std::size_t i = 0; i < writing_.size(); ++i) {
-    Entry& entry = entries_[writing_[i]];
+  for (std::size_t i = 0; i < write.indexes.size(); ++i) {
+    Entry& entry = entries_[write.indexes[i]];
     const rule::Outcome outcome = result.outcomes[i];
     while (why != result.rejections.end() && why->index < i) ++why;
     const bool is_explained = why != result.rejections.end() && why->index == i;
@@ -219,42 +219,42 @@ bool LaneTriage::apply(rule::BatchResult result, TimePoint now) {
     // The destination names a record that others wait for, so that an operator can skip it.
     if (is_explained && outcome == rule::Outcome::retry) blocking_.note(*entry.record, *why);
     if (outcome == rule::Outcome::written) {
-      note_success(entry, now);
+      note_success(write, entry, now);
     } else if (outcome == rule::Outcome::overloaded && !is_explained) {
       // Nothing points to this record, but an operator may know better and skip it.
       if (i == 0)
         blocking_.note(*entry.record, result.refusal.value_or(rule::BatchResult::Rejection{0, result.error}));
-      settle_one(entry, rule::Outcome::retry, {}, blocked, now);
+      settle_one(write, entry, rule::Outcome::retry, {}, blocked, now);
     } else if (outcome != rule::Outcome::retry || !is_partial) {
-      settle_one(entry, outcome, is_explained ? std::move(*why) : rule::BatchResult::Rejection{}, blocked,
-                 now);
+      settle_one(write, entry, outcome, is_explained ? std::move(*why) : rule::BatchResult::Rejection{},
+                 blocked, now);
     }
   }
-  if (write_.of_retries) take_retries();
-  if (!blocked.empty() && !write_.of_retries && evidence_.success < write_.began &&
+  if (write.of_retries) take_retries();
+  if (!blocked.empty() && !write.of_retries && !evidence_.has_success_after(write.began) &&
       planner_.has_longest_backoff())
-    block_untried(blocked);
-  if (!blocked.empty()) park(blocked, now);
-  pause(result, limited, now);
-  return !blocked.empty() || (is_partial && !write_.of_retries);
+    block_untried(write, blocked);
+  if (!blocked.empty()) park(write, blocked, now);
+  pause(write.of_retries, result, limited, now);
+  return !blocked.empty() || (is_partial && !write.of_retries);
 }
 
-void LaneTriage::keep_together(const rule::BatchResult& result) {
+void LaneTriage::keep_together(const LaneWrite& write, const rule::BatchResult& result) {
   // A write without outcomes has not reached the destination.
-  if (result.outcomes.empty() || (result.kept_together.empty() && !write_.is_repetition)) return;
-  for (std::size_t i = 0; i < writing_.size(); ++i) {
-    Entry& entry = entries_[writing_[i]];
-    entry.kept_batch = i < result.kept_together.size() && result.kept_together[i] ? write_.began : 0;
+  if (result.outcomes.empty() || (result.kept_together.empty() && !write.is_repetition)) return;
+  for (std::size_t i = 0; i < write.indexes.size(); ++i) {
+    Entry& entry = entries_[write.indexes[i]];
+    entry.kept_batch = i < result.kept_together.size() && result.kept_together[i] ? write.began : SinkStamp();
     if (entry.is_kept()) entry.batch_failures = result.batch_failures;
   }
 }
 
-void LaneTriage::settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResult::Rejection why,
-                            Blocked& blocked, TimePoint now) {
-  if (outcome != rule::Outcome::retry) entry.record = evidence_.with_fallbacks(entry.record);
+void LaneTriage::settle_one(const LaneWrite& write, Entry& entry, rule::Outcome outcome,
+                            rule::BatchResult::Rejection why, Blocked& blocked, TimePoint now) {
+  if (outcome != rule::Outcome::retry) entry.record = policy_.with_fallbacks(entry.record);
   // A failing probe must not park the key of an overdue record again.
   const Entry& first = planner_.is_probing() ? first_suspect_for(entry, entries_) : entry;
-  const FailureFacts facts = assessor_.facts_of(entry, *first.record, outcome, write_, now);
+  const FailureFacts facts = assessor_.facts_of(entry, *first.record, outcome, write, now);
   const Remedy remedy = remedy_for(outcome, facts);
   if (remedy == Remedy::repeat) return;
   if (remedy == Remedy::drop) {
@@ -283,10 +283,10 @@ void LaneTriage::settle_one(Entry& entry, rule::Outcome outcome, rule::BatchResu
 
 /// Several writes in a row have achieved nothing, so the same actions would fail for other keys too.
 /// Parking those keys without an attempt gets past them quickly.
-void LaneTriage::block_untried(Blocked& blocked) const {
+void LaneTriage::block_untried(const LaneWrite& write, Blocked& blocked) const {
   std::map<std::uint64_t, const std::string*> actions;
   std::unordered_set<broker::OrderingKey> seen;
-  for (const std::size_t index : writing_) {
+  for (const std::size_t index : write.indexes) {
     const Entry& entry = entries_[index];
     if (!entry.record || entry.failure || !seen.insert(rule::order_of(*entry.record)).second) continue;
     const std::uint64_t action = rule::action_key(*entry.record);
@@ -298,8 +298,8 @@ void LaneTriage::block_untried(Blocked& blocked) const {
   }
 }
 
-void LaneTriage::park(const Blocked& blocked, TimePoint now) {
-  const bool others_succeed = now < evidence_.healthy_until;
+void LaneTriage::park(const LaneWrite& write, const Blocked& blocked, TimePoint now) {
+  const bool others_succeed = evidence_.has_recent_success(now);
   std::map<broker::OrderingKey, broker::ParkRequest> requests;
   for (Entry& entry : entries_) {
     const auto found =
@@ -312,7 +312,7 @@ void LaneTriage::park(const Blocked& blocked, TimePoint now) {
     }
     broker::ParkRequest& one = requests[found->first];
     if (one.records.empty()) {
-      if (++own.attempts.deliveries == 1) first_parked_ = write_.began;
+      if (++own.attempts.deliveries == 1) first_parked_ = write.began;
       if (others_succeed) ++own.attempts.failures;
       one = {found->first,
              {},
@@ -327,8 +327,8 @@ void LaneTriage::park(const Blocked& blocked, TimePoint now) {
 }
 
 /// Honors a Retry-After. `keys` are the refused keys, which the write has just parked.
-void LaneTriage::pause(const rule::BatchResult& result, const std::set<broker::OrderingKey>& keys,
-                       TimePoint now) {
+void LaneTriage::pause(bool of_retries, const rule::BatchResult& result,
+                       const std::set<broker::OrderingKey>& keys, TimePoint now) {
   if (result.pause == Duration(0)) return;
   const Duration time = std::min<Duration>(result.pause, std::chrono::hours(1));
   bool delays_keys = false;
@@ -337,7 +337,7 @@ void LaneTriage::pause(const rule::BatchResult& result, const std::set<broker::O
     one.delay = std::max(*one.delay, time);
     delays_keys = has_paused_keys_ = true;
   }
-  evidence_.note_pause(write_, delays_keys && result.pauses_keys, time, now);
+  evidence_.note_pause(of_retries, delays_keys && result.pauses_keys, time, now);
 }
 
 void LaneTriage::request(broker::ParkRequest request) {
@@ -345,47 +345,50 @@ void LaneTriage::request(broker::ParkRequest request) {
   settled_.parked.push_back(std::move(request));
 }
 
-void LaneTriage::note_success(Entry& entry, TimePoint now) {
-  evidence_.note_success(entry, write_, now);
+void LaneTriage::note_success(const LaneWrite& write, Entry& entry, TimePoint now) {
+  evidence_.note_success(entry, write, now);
   if (!blocking_.empty()) blocking_.erase(*entry.record);
   settled_.written.push_back(std::exchange(entry, {}).record);
 }
 
 void LaneTriage::set_aside(Entry& entry, rule::BatchResult::Rejection why) {
-  if (entry.attempts.deliveries != 0) first_parked_ = 0;
+  if (entry.attempts.deliveries != 0) first_parked_.reset();
   blocking_.erase(*entry.record);
   settled_.set_aside.push_back(
       {std::exchange(entry, {}).record, std::move(why.error), std::move(why.record)});
 }
 
-void LaneTriage::plan_retries(bool has_parked, TimePoint now) {
+void LaneTriage::plan_retries(const LaneWrite& write, bool has_parked, TimePoint now) {
   const auto is_untried = [this](std::size_t index) {
     return entries_[index].record && !entries_[index].failure;
   };
-  interrupted_ = std::ranges::all_of(writing_, is_untried);
-  if (interrupted_) settled_.retried += writing_.size();
-  const bool others_succeed = evidence_.success > std::exchange(last_retries_, evidence_.clock);
-  if (has_parked || interrupted_) retries_.pause(write_.lane_time, others_succeed, now);
+  const bool none_tried = std::ranges::all_of(write.indexes, is_untried);
+  // Detached retries that have waited in vain for a connection say nothing about the destination.
+  interrupted_ = none_tried && (interrupted_ || !write.is_detached);
+  if (none_tried) settled_.retried += write.indexes.size();
+  const bool others_succeed = evidence_.has_success_after(std::exchange(last_retries_, evidence_.latest()));
+  if (has_parked || none_tried) retries_.pause(write.lane_time, others_succeed, now);
   return_retries();
 }
 
-/// Tells the planner what an ordinary write has left.
-void LaneTriage::plan(bool has_parked, bool was_detached, TimePoint now) {
-  WritePlanner::Summary summary{.has_parked = has_parked, .was_detached = was_detached};
-  for (const std::size_t index : writing_) {
+/// Tells the planner which records of an ordinary write must be written again, and why.
+void LaneTriage::plan(const LaneWrite& write, bool has_parked, TimePoint now) {
+  WritePlanner::Summary summary{.has_parked = has_parked, .was_detached = write.is_detached};
+  for (const std::size_t index : write.indexes) {
     Failure* const failure = entries_[index].failure.get();
-    const bool has_failed = failure != nullptr && failure->last > write_.began;
-    if (has_failed && !failure->others_succeed_since && evidence_.success > failure->last)
+    const bool has_failed = failure != nullptr && failure->last > write.began;
+    if (has_failed && !failure->others_succeed_since && evidence_.has_success_after(failure->last))
       failure->others_succeed_since = now;
     if (!entries_[index].record ||
-        (has_failed && failure->doomed && failure->first > evidence_.general_failure))
+        (has_failed && failure->doomed && !evidence_.has_outage_since(failure->first)))
       continue;
     ++summary.left;
     summary.refused = summary.refused || has_failed;
-    summary.is_kept_again = summary.is_kept_again || (write_.is_repetition && entries_[index].is_kept());
+    summary.is_kept_again = summary.is_kept_again || (write.is_repetition && entries_[index].is_kept());
   }
   settled_.retried += summary.left;
-  summary.progress = has_parked ? evidence_.success > write_.began : summary.left < writing_.size();
+  summary.progress =
+      has_parked ? evidence_.has_success_after(write.began) : summary.left < write.indexes.size();
   interrupted_ = summary.is_interrupted();
   planner_.note(summary, now);
 }
@@ -425,14 +428,14 @@ void LaneTriage::recall(const std::vector<BlockingRecords::Blocker*>& blockers) 
 }
 
 /// A batch that loses a record cannot be repeated unchanged, so the destination may divide the rest at once.
-void LaneTriage::release_batch(std::uint64_t batch) {
+void LaneTriage::release_batch(SinkStamp batch) {
   for (Entry& entry : entries_) {
     if (entry.kept_batch == batch) entry.batch_failures = UINT32_MAX;
   }
 }
 
 void LaneTriage::set_aside_skipped() {
-  if (!blocking_.has_skipped() || is_writing()) return;
+  if (!blocking_.has_skipped() || current_) return;
   take_retries();
   for (Entry& entry : entries_) {
     const BlockingRecords::Blocker* blocker = blocking_.find(*entry.record);

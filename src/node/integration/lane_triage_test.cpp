@@ -44,8 +44,9 @@ class LaneTriageTest : public ::testing::Test {
     }
   }
 
-  SinkEvidence evidence{.is_orphan = [](const mqtt::Message&) { return false; }};
-  LaneTriage triage{evidence};
+  SinkPolicy policy{.is_orphan = [](const mqtt::Message&) { return false; }};
+  SinkEvidence evidence;
+  LaneTriage triage{policy, evidence};
   std::function<rule::Outcome(std::uint64_t)> answer;
   Ids arrived;
   Ids dead;
@@ -57,11 +58,11 @@ class LaneTriageTest : public ::testing::Test {
  private:
   bool step() {
     if (!lane_.empty() && triage.ask_for_more()) {
-      for (std::size_t i = 0; i < evidence.options.batch_size && !lane_.empty(); ++i, lane_.pop_front())
+      for (std::size_t i = 0; i < policy.options.batch_size && !lane_.empty(); ++i, lane_.pop_front())
         triage.add({{lane_.front()}}, parked.size());
     }
     const std::optional<SinkWrite> write = triage.next(now_);
-    if (write) triage.settle(offer(*write), now_);
+    if (write) triage.settle(write->serial, offer(*write), now_);
     const LaneTriage::Settled settled = triage.take_settled();
     for (const mqtt::MessagePtr& record : settled.written) arrived.push_back(record->id());
     for (const SetAside& one : settled.set_aside) dead.push_back(one.record->id());
@@ -168,7 +169,7 @@ TEST_F(LaneTriageTest, FindsTheGoodRecordsBehindALongRunOfBadOnes) {
 }
 
 TEST_F(LaneTriageTest, RejectionsOfEverythingEndAsDeadLettersAfterRejectAfter) {
-  evidence.options.reject_after = std::chrono::seconds(30);
+  policy.options.reject_after = std::chrono::seconds(30);
   answer_up_to(100, rejected);
   queue(100);
   run(29);
@@ -178,12 +179,12 @@ TEST_F(LaneTriageTest, RejectionsOfEverythingEndAsDeadLettersAfterRejectAfter) {
 }
 
 TEST_F(LaneTriageTest, OtherFailuresOutlastRejectAfterUnlessTheActionIsGone) {
-  evidence.options.reject_after = std::chrono::seconds(30);
+  policy.options.reject_after = std::chrono::seconds(30);
   answer_up_to(100, failed);
   queue(100);
   run(60);
   EXPECT_EQ(dead, Ids{});
-  evidence.is_orphan = [](const mqtt::Message&) { return true; };
+  policy.is_orphan = [](const mqtt::Message&) { return true; };
   run(3);
   EXPECT_EQ(dead, range(1, 100));
 }
@@ -209,7 +210,7 @@ TEST_F(LaneTriageTest, AnOutageOfOneKeyParksItUntilItHasLastedADay) {
 }
 
 TEST_F(LaneTriageTest, AfterGiveUpAfterTheNextRecordOfTheOnlyKeyDecides) {
-  evidence.options.give_up_after = std::chrono::seconds(30);
+  policy.options.give_up_after = std::chrono::seconds(30);
   answer_up_to(3, unavailable);
   queue(1);
   run(31);
@@ -226,7 +227,7 @@ TEST_F(LaneTriageTest, AfterGiveUpAfterTheNextRecordOfTheOnlyKeyDecides) {
 }
 
 TEST_F(LaneTriageTest, EachRecordOfAKeyHasItsOwnGiveUpAfter) {
-  evidence.default_give_up_after = std::chrono::seconds(30);
+  policy.default_give_up_after = std::chrono::seconds(30);
   answer_up_to(1, unavailable);
   queue(2);
   run(31);
@@ -270,7 +271,7 @@ TEST_F(LaneTriageTest, ASuccessAtTheStartOfAnOutageProvesNothing) {
 }
 
 TEST_F(LaneTriageTest, WithoutRoomForDeadLettersARecordWaitsForItsCorrection) {
-  evidence.dead_letters_full = true;
+  policy.dead_letters_full = true;
   queue(1);
   queue(5, "b");
   answer_up_to(1, rejected);

@@ -157,8 +157,9 @@ struct RefusalScene {
   std::function<bool()> loses_request = [] { return false; };
   Duration delay{2000};
 
-  SinkEvidence evidence{.is_orphan = [](const mqtt::Message&) { return false; }};
-  LaneTriage triage{evidence};
+  SinkPolicy policy{.is_orphan = [](const mqtt::Message&) { return false; }};
+  SinkEvidence evidence;
+  LaneTriage triage{policy, evidence};
   std::map<broker::OrderingKey, Key> keys;
   std::deque<std::pair<TimePoint, SinkWrite>> slow;
   std::vector<std::size_t> sizes;
@@ -256,7 +257,7 @@ TEST_F(LastingRefusalsTest, AKeyThatPausesTheSinkAgainYieldsToABacklogForFourPau
   queue("a");
   run(1);
   errors.clear();
-  evidence.note_pause({.of_retries = true}, false, std::chrono::seconds(2), now);
+  evidence.note_pause(true, false, std::chrono::seconds(2), now);
   queue("b", 2000);
   run(10);
   EXPECT_EQ(ask(BlockingRequest::Action::show).count, 1U);
@@ -278,7 +279,7 @@ TEST_F(LastingRefusalsTest, ADeadLetterDoesNotEndTheRetriesOfOtherKeys) {
 }
 
 TEST_F(LastingRefusalsTest, TheOnlyKeyPassesAnUnansweredRecordAfterGiveUpAfter) {
-  evidence.options.give_up_after = std::chrono::seconds(30);
+  policy.options.give_up_after = std::chrono::seconds(30);
   errors = {{1, unanswered}};
   queue("a", 3);
   run(29);

@@ -20,10 +20,10 @@ constexpr Duration drain_lifetime = std::chrono::seconds(2);
 
 SinkWriter::SinkWriter(SinkContext& context, std::string id) : context_(context) {
   status_.id = std::move(id);
-  evidence_.is_orphan = [this](const mqtt::Message& record) {
+  policy_.is_orphan = [this](const mqtt::Message& record) {
     return context_.corrections.is_orphan(status_.id, record);
   };
-  evidence_.with_fallbacks = [this](const mqtt::MessagePtr& record) {
+  policy_.with_fallbacks = [this](const mqtt::MessagePtr& record) {
     return context_.corrections.with_fallbacks(status_.id, record);
   };
 }
@@ -67,15 +67,15 @@ void SinkWriter::reopen_if_due(Now now) {
 }
 
 void SinkWriter::set_dead_letters_full(bool full) {
-  if (!std::exchange(evidence_.dead_letters_full, full) || full) return;
+  if (!std::exchange(policy_.dead_letters_full, full) || full) return;
   for (auto& [name, lane] : lanes_) lane.triage.start_over();
 }
 
 bool SinkWriter::is_failing() const {
-  return is_running() &&
-         (unreachable_ || evidence_.honors_pause || std::ranges::any_of(lanes_, [this](const auto& lane) {
-            return lane.second.triage.is_failing() && !draining_.contains(lane.first);
-          }));
+  return is_running() && (unreachable_ || evidence_.has_requested_pause() ||
+                          std::ranges::any_of(lanes_, [this](const auto& lane) {
+                            return lane.second.triage.is_failing() && !draining_.contains(lane.first);
+                          }));
 }
 
 SinkStatus SinkWriter::status() const {
@@ -118,7 +118,7 @@ void SinkWriter::note_error(std::string error, Now now) {
 
 void SinkWriter::write(LaneBatch batch, Now now) {
   if (batch.lease <= released_[batch.lane]) return;
-  Lane& lane = lanes_.try_emplace(batch.lane, evidence_).first->second;
+  Lane& lane = lanes_.try_emplace(batch.lane, policy_, evidence_).first->second;
   if (std::exchange(lane.lease, batch.lease) != batch.lease) {
     lane.batches = 0;
     lane.triage.begin_lease();
@@ -133,7 +133,7 @@ void SinkWriter::write(LaneBatch batch, Now now) {
 
 void SinkWriter::advance(const std::string& name, Lane& lane, Now now) {
   lane.triage.set_aside_skipped();
-  if (!lane.given_up && !reopen_by_ && !draining_.contains(name) && now.mono >= evidence_.paused_until) {
+  if (!lane.given_up && !reopen_by_ && !draining_.contains(name) && !evidence_.is_paused(now.mono)) {
     if (std::optional<SinkWrite> batch = lane.triage.next(now.mono)) send(name, *std::move(batch));
   }
   report_progress(name, lane, now);
@@ -159,9 +159,9 @@ void SinkWriter::written(const std::string& lane, std::uint64_t serial, rule::Ba
   if (std::ranges::find(result.outcomes, rule::Outcome::written) != result.outcomes.end())
     overload_pause_ = {};
   if (!result.error.empty() && std::ranges::count(result.outcomes, rule::Outcome::overloaded) != 0) {
-    if (now.mono >= evidence_.paused_until)
+    if (!evidence_.is_paused(now.mono))
       overload_pause_ = std::clamp(2 * overload_pause_, WritePlanner::backoff_min, WritePlanner::backoff_max);
-    evidence_.paused_until = std::max(evidence_.paused_until, now.mono + overload_pause_);
+    evidence_.pause_until(now.mono + overload_pause_);
   }
   state.triage.settle(serial, std::move(result), now.mono);
   reopen_if_due(now);
@@ -248,7 +248,7 @@ bool SinkWriter::drain(const std::string& lane, Duration wait, Now now) {
 }
 
 void SinkWriter::tick(Now now) {
-  if (now.mono >= evidence_.paused_until) evidence_.honors_pause = false;
+  evidence_.expire_pause(now.mono);
   std::erase_if(draining_, [&](const auto& one) { return one.second.until <= now.mono; });
   reopen_if_due(now);
   for (auto& [name, lane] : lanes_) advance(name, lane, now);

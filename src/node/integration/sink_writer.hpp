@@ -37,15 +37,16 @@ class SinkWriter {
   SinkWriter(const SinkWriter&) = delete;
   SinkWriter& operator=(const SinkWriter&) = delete;
 
-  /// Connects to this resource, or disconnects and gives its batches back. Both wait as restart() does.
+  /// Connects to the resource. With nullptr, it disconnects and returns all records to their lanes. Both wait
+  /// for running writes, as restart() does.
   void run(const rule::Resource* resource, Now now);
-  void set_options(const rule::SinkOptions& options) { evidence_.options = options; }
-  void set_default_give_up_after(Duration limit) { evidence_.default_give_up_after = limit; }
+  void set_options(const rule::SinkOptions& options) { policy_.options = options; }
+  void set_default_give_up_after(Duration limit) { policy_.default_give_up_after = limit; }
   void set_dead_letters_full(bool full);
   bool is_running() const { return resource_.has_value(); }
   bool is_failing() const;
   bool is_idle() const { return !is_running() && lanes_.empty(); }
-  /// Without the backlog, which the workers know.
+  /// The figures of the backlog are missing from the status: Sinks adds them.
   SinkStatus status() const;
   SinkStatus& counters() { return status_; }
 
@@ -65,12 +66,12 @@ class SinkWriter {
 
  private:
   struct Lane {
-    explicit Lane(SinkEvidence& evidence) : triage(evidence) {}
+    Lane(const SinkPolicy& policy, SinkEvidence& evidence) : triage(policy, evidence) {}
 
     LaneTriage triage;
     std::uint64_t lease = 0;
     std::uint64_t batches = 0;
-    bool has_asked = false;    ///< for another batch
+    bool has_asked = false;    ///< the worker has been asked for another batch
     bool told_retries = true;  ///< the last LaneProgress::wants_retries
     bool given_up = false;
   };
@@ -80,19 +81,20 @@ class SinkWriter {
     TimePoint until{};
   };
 
-  /// Without a resource, it only closes.
+  /// Closes the connection once no write runs, or after `wait`, and opens a new one if there is a resource.
   void reopen_within(Duration wait, Now now);
   void reopen_if_due(Now now);
   void advance(const std::string& name, Lane& lane, Now now);
   void send(const std::string& lane, SinkWrite batch);
   void report_progress(const std::string& name, Lane& lane, Now now);
-  /// nullptr if it is not a record.
+  /// The counters of the record's action; nullptr if the message is not a record.
   ActionCounters* counters_of(const mqtt::Message& message);
   void count_written(const std::vector<mqtt::MessagePtr>& records);
   void note_error(std::string error, Now now);
 
   SinkContext& context_;
   std::optional<rule::Resource> resource_;
+  SinkPolicy policy_;
   SinkEvidence evidence_;
   std::map<std::string, Lane> lanes_;
   /// The last lease of each lane that has ended; one of its batches may still be on its way.

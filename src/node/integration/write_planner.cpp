@@ -41,7 +41,7 @@ WritePlanner::Indexes WritePlanner::choose(TimePoint now) {
 /// The kept batch that has waited longest takes turns with the keys that are in no such batch.
 WritePlanner::Indexes WritePlanner::choose_with_kept_batches(std::size_t oldest, TimePoint now) {
   Keys kept;
-  std::uint64_t batch = UINT64_MAX;
+  SinkStamp batch(UINT64_MAX);
   for (const LaneEntry& entry : entries_) {
     if (!entry.is_kept()) continue;
     kept.insert(rule::order_of(*entry.record));
@@ -58,7 +58,7 @@ WritePlanner::Indexes WritePlanner::choose_with_kept_batches(std::size_t oldest,
   return others;
 }
 
-WritePlanner::Indexes WritePlanner::choose_repetition(std::uint64_t batch) {
+WritePlanner::Indexes WritePlanner::choose_repetition(SinkStamp batch) {
   step_ = Step::in_order;
   has_repeated_ = true;
   Indexes chosen;
@@ -74,7 +74,7 @@ WritePlanner::Indexes WritePlanner::choose_retries() const {
 
 WritePlanner::Indexes WritePlanner::choose_batch(const BatchDivision& division,
                                                  const std::function<bool(const LaneEntry&)>& fits) const {
-  const std::size_t limit = std::min<std::size_t>(evidence_.options.batch_size, division.limit());
+  const std::size_t limit = std::min<std::size_t>(policy_.options.batch_size, division.limit());
   Indexes chosen;
   chosen.reserve(std::min(limit, entries_.size()));
   std::size_t bytes = 0;
@@ -98,15 +98,15 @@ WritePlanner::Indexes WritePlanner::choose_bypass(Keys blocked) {
 /// Actions take turns, and records that have not been tried come first. Failing records often come in runs,
 /// so each probe skips further ahead.
 WritePlanner::Indexes WritePlanner::choose_probe(std::size_t oldest, TimePoint now) {
-  std::map<std::uint64_t, std::uint64_t> action_tried;
+  std::map<std::uint64_t, SinkStamp> action_tried;
   for (std::size_t i = oldest; i < entries_.size(); ++i) {
     if (!entries_[i].failure) continue;
-    std::uint64_t& tried = action_tried[rule::action_key(*entries_[i].record)];
+    SinkStamp& tried = action_tried[rule::action_key(*entries_[i].record)];
     tried = std::max(tried, i == oldest ? entries_[i].failure->first : entries_[i].failure->last);
   }
   const bool overtakes = now >= overtake_at_ && assessor_.may_overtake(entries_[oldest], now);
   std::unordered_set<std::uint64_t> clients;
-  std::tuple<std::uint64_t, std::uint64_t, bool> best;
+  std::tuple<SinkStamp, SinkStamp, bool> best;
   std::vector<std::size_t> candidates;
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     const LaneEntry& entry = entries_[i];
@@ -114,7 +114,7 @@ WritePlanner::Indexes WritePlanner::choose_probe(std::size_t oldest, TimePoint n
     const bool is_behind = !clients.insert(rule::order_of(*entry.record)).second;
     if (i == oldest || (is_behind && !overtakes)) continue;
     const std::tuple rank(action_tried[rule::action_key(*entry.record)],
-                          entry.failure ? entry.failure->last : 0, is_behind);
+                          entry.failure ? entry.failure->last : SinkStamp(), is_behind);
     if (!candidates.empty() && rank > best) continue;
     if (std::exchange(best, rank) != rank) candidates.clear();
     candidates.push_back(i);
@@ -128,8 +128,9 @@ WritePlanner::Indexes WritePlanner::choose_probe(std::size_t oldest, TimePoint n
   return {chosen};
 }
 
-void WritePlanner::divide(rule::BatchResult& result, const Indexes& written, bool of_retries) {
-  BatchDivision& division = of_retries ? division_of_retries_ : division_;
+void WritePlanner::divide(rule::BatchResult& result, const LaneWrite& write) {
+  const Indexes& written = write.indexes;
+  BatchDivision& division = write.of_retries ? division_of_retries_ : division_;
   if (std::ranges::find(result.outcomes, rule::Outcome::written) != result.outcomes.end())
     return result.accepted_size == 0 ? division.accepted(written.size())
                                      : division.accepted_in_pieces(result.accepted_size);
@@ -160,7 +161,8 @@ void WritePlanner::note(const Summary& summary, TimePoint now) {
   } else if (summary.left == 0) {
     step_ = Step::in_order;
   } else if (summary.refused) {
-    const bool lacks_comparison = evidence_.success < std::exchange(last_retry_, evidence_.clock);
+    const bool lacks_comparison =
+        !evidence_.has_success_at_or_after(std::exchange(last_retry_, evidence_.latest()));
     step_ = step_ == Step::retry && lacks_comparison ? Step::probe : Step::bypass;
   }
   // Other keys may have begun to fail during a detached write.
