@@ -17,7 +17,6 @@
 #include "config/secret_findings.hpp"
 #include "config/source/nearest.hpp"
 #include "config/source/source.hpp"
-#include "config/stream_settings.hpp"
 #include "topic/placeholders.hpp"
 
 namespace meshmq::config {
@@ -92,8 +91,8 @@ class Loader {
     raise_retained_limit();
     make_modules();
     make_rules();
-    read_queues(settings_, result_.config, [this](const auto& key, auto what) { error_at(key, what); });
-    read_streams(settings_, result_.config, [this](const auto& key, auto what) { error_at(key, what); });
+    read_queues_and_streams(settings_, result_.config,
+                            [this](const auto& key, auto what) { error_at(key, what); });
     read_api_server(environment);
     take_users();
     check_others();

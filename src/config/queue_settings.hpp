@@ -1,5 +1,5 @@
 #pragma once
-// Turns the keys queue.<name>.* into definitions.
+// Turns the keys queue.<name>.* and stream.<name>.* into definitions.
 
 #include <functional>
 #include <map>
@@ -10,7 +10,8 @@
 
 namespace meshmq::config {
 
-void read_queues(const std::map<std::string, Setting>& settings, Config& config,
-                 const std::function<void(const std::string& key, std::string_view what)>& error_at);
+void read_queues_and_streams(
+    const std::map<std::string, Setting>& settings, Config& config,
+    const std::function<void(const std::string& key, std::string_view what)>& error_at);
 
 }  // namespace meshmq::config

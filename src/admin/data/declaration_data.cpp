@@ -14,11 +14,9 @@ namespace meshmq::admin {
 
 namespace {
 
-/// `declarations` is a QueueDeclarations or a StreamDeclarations, whose own checks also decide a dry run. A
-/// refused row becomes a note.
-template <class Declarations>
-void import_declaration(Declarations& declarations, const std::string& section, const boost::json::value& row,
-                        Now now, ImportReport& report) {
+/// The checks of `declarations` also decide a dry run. A refused row becomes a note.
+void import_declaration(node::Declarations& declarations, const std::string& section,
+                        const boost::json::value& row, Now now, ImportReport& report) {
   const json::Value object = json::parse_json(boost::json::serialize(row)).value_or(json::Value());
   const std::string_view name = object["name"].text();
   const broker::QueueFields fields = queue_fields(object);

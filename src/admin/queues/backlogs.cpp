@@ -35,7 +35,7 @@ Result<broker::Backlog> find_backlog(Context& context, const BacklogCall& call) 
     if (requeues && !letters.requeued) return no_such_sink(call.name);
     return letters;
   }
-  const node::QueueDeclarations& declarations = context.control.queues().declarations();
+  const node::Declarations& declarations = context.control.queues().declarations();
   Result<broker::DeclaredQueue> queue = declarations.find(call.name);
   if (queue && !queue->holds_dead_letters && requeues)
     queue = declarations.find(call.name + std::string(broker::dead_queue_suffix));

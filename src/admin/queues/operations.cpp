@@ -11,7 +11,7 @@ namespace meshmq::admin {
 
 namespace {
 
-node::QueueDeclarations& queue_declarations(Context& context) {
+node::Declarations& queue_declarations(Context& context) {
   return context.control.queues().declarations();
 }
 

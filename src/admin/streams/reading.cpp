@@ -47,8 +47,8 @@ Result<broker::StreamQuery> stream_query_of(const broker::DeclaredStream& stream
 
 void read_stream(Context& context, const StreamRange& range, Now now, const StreamExcerptDone& done) {
   node::StreamControl& streams = context.control.streams();
-  const auto query = streams.declarations().find(range.stream).and_then([&](const auto& stream) {
-    return stream_query_of(stream, range, now);
+  const auto query = streams.declarations().find(range.stream).and_then([&](const auto&) {
+    return stream_query_of(*streams.catalog().find(range.stream), range, now);
   });
   if (!query) return done(tl::unexpected<Error>(query.error()));
   const auto excerpt = std::make_shared<broker::StreamExcerpt>();

@@ -16,7 +16,7 @@ void streams_max(Target& t, const Value& v) {
 void default_clean_returns(Target& t, const Value& v) {
   assign(t.config.node.broker.clean_returns, v);
 }
-/// read_queues() and read_streams() apply these keys, with the same checks as the API.
+/// read_queues_and_streams() applies these keys, with the same checks as the API.
 void queue_field(Target&, const Value&) {}
 
 constexpr Key queue_table[] = {

@@ -7,7 +7,6 @@
 #include <memory>
 #include <utility>
 
-#include "base/hash.hpp"
 #include "broker/contract/ports/home_worker.hpp"
 #include "broker/contract/queues/lane_name.hpp"
 #include "node/integration/dead_letter.hpp"
@@ -19,8 +18,6 @@ namespace meshmq::node {
 
 namespace {
 
-/// Any node creates a lane that is missing for this long, in case the first choice does not.
-constexpr Duration creation_wait = std::chrono::seconds(2);
 /// An empty lane outlives its resource by this, for records that are still on their way.
 constexpr Duration unused_lifetime = std::chrono::seconds(60);
 /// A single failed write or reconnect raises no alarm.
@@ -29,7 +26,7 @@ constexpr Duration failure_grace = std::chrono::seconds(1);
 /// Dead letters and shared limits have no bit of their own, because they came in one version with queues.
 constexpr std::uint64_t feature_shared_limits = cluster::wire::feature_queues;
 
-/// The name under which BacklogLimits knows them.
+/// The name of a resource's dead letters in BacklogLimits.
 std::string dead_letters_of(std::string_view resource) {
   return std::string(broker::resource_of_lane(dead_letter_lane(resource)));
 }
@@ -66,7 +63,8 @@ void tell_all_workers(const IntegrationContext& context, IntegrationCommand comm
 Sinks::Sinks(const IntegrationContext& context, const DefinitionTable& definitions, RuleMeters& meters)
     : context_(context),
       definitions_(definitions),
-      shared_{meters, context.log, {definitions.catalog(), context.config.name}} {
+      shared_{meters, context.log, {definitions.catalog(), context.config.name}},
+      creation_(context_, cluster::wire::feature_rules) {
   shared_.answer = [this](LaneProgress done) {
     const std::string lane = done.lane;
     tell_lane(lane, {std::move(done)});
@@ -263,39 +261,26 @@ void Sinks::tick(Now now) {
 }
 
 void Sinks::create_missing_lanes(Now now) {
-  std::map<std::string, TimePoint> missing;
+  creation_.forget_if([this](const std::string& missing) {
+    const auto sink = definitions_.sinks().find(sink_of_lane(missing));
+    return sink == definitions_.sinks().end() || broker::index_of_lane(missing) >= sink->second.lanes;
+  });
   std::string lane;
   for (const auto& [id, options] : definitions_.sinks()) {
     for (std::uint16_t index = 0; index < options.lanes; ++index) {
       broker::write_lane_name(lane, id, index);
-      if (!context_.directory.holders(lane).empty()) continue;
-      const auto known = missing_since_.find(lane);
-      const TimePoint since = missing[lane] = known == missing_since_.end() ? now.mono : known->second;
-      if (is_first_choice_for(lane) || since + creation_wait <= now.mono) tell_lane(lane, {OpenLane{lane}});
+      if (creation_.is_due(lane, id, index, now)) tell_lane(lane, {OpenLane{lane}});
     }
   }
-  missing_since_ = std::move(missing);
 }
 
-/// Most sinks never need one, so it is created when its first letters are waiting for it.
+/// Most sinks never need a dead-letter lane, so it is created only when its first letters wait for it.
 void Sinks::create_dead_letter_lanes() {
   for (const auto& [lane, state] : lanes_) {
     if (!state.storing_dead_letters) continue;
     const std::string wanted = dead_letter_lane(sink_of_lane(lane));
     if (context_.directory.holders(wanted).empty()) tell_lane(wanted, {OpenLane{wanted}});
   }
-}
-
-/// Spreads the lanes of a resource evenly over the running nodes.
-bool Sinks::is_first_choice_for(const std::string& lane) const {
-  std::vector<std::string> nodes = context_.cluster.available_peers();
-  std::erase_if(nodes, [this](const std::string& node) {
-    return !context_.cluster.has_feature(node, cluster::wire::feature_rules);
-  });
-  nodes.push_back(context_.config.name);
-  std::ranges::sort(nodes);
-  const std::size_t first = hash_bytes(sink_of_lane(lane)) % nodes.size();
-  return nodes[(first + broker::index_of_lane(lane)) % nodes.size()] == context_.config.name;
 }
 
 /// A lane with records stays, whatever has become of its resource: the definition may come back.

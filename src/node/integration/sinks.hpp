@@ -13,6 +13,7 @@
 #include "node/integration/backlog_limits.hpp"
 #include "node/integration/definition_table.hpp"
 #include "node/integration/integration_context.hpp"
+#include "node/integration/lane_creation.hpp"
 #include "node/integration/sink_writer.hpp"
 
 namespace meshmq::node {
@@ -39,7 +40,7 @@ class Sinks {
   void set_port(SinkPort& port) { shared_.port = &port; }
   void written(SinkWriteId id, rule::BatchResult result, Now now);
   void set_connected(std::string_view resource, bool connected, std::string error, Now now);
-  /// nullptr: it is not defined, and has no lane here.
+  /// nullptr if the resource is not defined and has no lane on this node.
   SinkWriter* find(std::string_view resource);
   std::vector<SinkStatus> statuses(Now now) const;
   /// See IntegrationPart.
@@ -55,7 +56,6 @@ class Sinks {
   std::vector<std::string> failing() const;
   void create_missing_lanes(Now now);
   void create_dead_letter_lanes();
-  bool is_first_choice_for(const std::string& lane) const;
   void end_unused_lanes(Now now);
   void measure_backlogs();
   void limit_backlogs();
@@ -67,7 +67,7 @@ class Sinks {
   std::map<std::string, SinkWriter, std::less<>> writers_;  ///< by resource
   std::map<WorkerIndex, std::vector<std::string>> lanes_of_;
   std::map<std::string, LaneState> lanes_;
-  std::map<std::string, TimePoint> missing_since_;
+  LaneCreation creation_;
   std::map<std::string, TimePoint> unused_since_;
   BacklogLimits limits_;
   std::set<std::string> full_;  ///< lanes

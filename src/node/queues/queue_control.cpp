@@ -2,22 +2,16 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
-#include "base/hash.hpp"
 #include "broker/contract/ports/home_worker.hpp"
 #include "broker/contract/queues/lane_name.hpp"
 #include "cluster/cluster.hpp"
-#include "node/sessions/directory/session_directory.hpp"
 #include "node/sessions/store/store_limit.hpp"
 
 namespace meshmq::node {
 
 namespace {
 
-/// Any node creates a lane that is missing for this long, in case the first choice does not.
-constexpr Duration queue_creation_wait = std::chrono::seconds(2);
-/// A worker that is shutting down does not answer.
+/// A request needs a deadline, because a worker that is shutting down does not respond.
 constexpr Duration backlog_answer_wait = std::chrono::seconds(5);
 
 std::string_view overflow_effect(const broker::DeclaredQueue& queue) {
@@ -126,18 +120,11 @@ void QueueControl::tick(Now now) {
                                   fail(Errc::timed_out, "a worker did not respond"));
   if (!context_.is_ready()) return;
   if (is_review_due(now)) review_all_queues(now);
-  AlarmTexts alarms = backlog_alarms();
-  for (const auto& [name, problem] : unapplied_)
-    alarms[fmt::format("queue/{}/conflict", name)] =
-        fmt::format("the keys queue.{}.* are not in effect: {}", name, problem);
-  for (const std::string& name : declarations_.table().renamed())
-    alarms[fmt::format("queue/{}/conflict", name)] =
-        fmt::format("two nodes declared different queues with one name; drain and delete {}", name);
-  set_alarms(std::move(alarms), now);
-  for (auto it = missing_since_.begin(); it != missing_since_.end();)
-    create_if_missing(std::string(it++->first), now);
+  declarations_.set_alarms(backlog_alarms(), now);
+  for (const std::string& lane : creation_.missing()) create_if_missing(lane, now);
   discard_deleted_lanes();
-  if (!started_) advance_start(now);
+  declarations_.advance_start([this](const broker::DeclaredQueue& queue) { return has_route_(queue.lane); },
+                              now);
 }
 
 // ---------------------------------------------------------------- lanes
@@ -150,44 +137,23 @@ bool QueueControl::is_review_due(Now now) {
   const std::vector<std::size_t> current{context_.cluster.membership().others().size(),
                                          context_.cluster.available_peers().size(),
                                          context_.config.queues.size()};
-  if (std::exchange(circumstances_, current) != current) unsettled_until_ = now.mono + queue_creation_wait;
+  if (std::exchange(circumstances_, current) != current) unsettled_until_ = now.mono + LaneCreation::wait;
   return now.mono < unsettled_until_ || ++ticks_ % (queues / queues_per_tick) == 0;
 }
 
 void QueueControl::review_all_queues(Now now) {
-  unapplied_ = declarations_.apply_configuration(now);
+  declarations_.apply_configuration(now);
   if (!told_.serving) return;
-  for (const std::string& lane : told_.catalog->changes_since({})) {
-    if (context_.directory.holders(lane).empty()) missing_since_.try_emplace(lane, now.mono);
-  }
+  for (const std::string& lane : told_.catalog->changes_since({})) creation_.check_missing(lane, now);
 }
 
 void QueueControl::create_if_missing(const std::string& lane, Now now) {
   const broker::DeclaredQueue* queue =
       told_.serving && !context_.is_leaving() ? told_.catalog->of_lane(lane) : nullptr;
-  if (queue == nullptr || !queue->successor_lane.empty() || !context_.directory.holders(lane).empty())
-    return (void)missing_since_.erase(lane);
-  const TimePoint since = missing_since_.try_emplace(lane, now.mono).first->second;
-  if (is_first_choice_for(*queue) || since + queue_creation_wait <= now.mono)
+  if (queue == nullptr || !queue->successor_lane.empty()) return creation_.forget(lane);
+  // A queue's dead letters go to the same node as the queue.
+  if (creation_.is_due(lane, queue->holds_dead_letters ? queue->partner_lane : queue->lane, 0, now))
     tell_home_of(lane, {OpenQueueLane{lane}});
-}
-
-/// Spreads queues over the running nodes, each with its dead letters.
-bool QueueControl::is_first_choice_for(const broker::DeclaredQueue& queue) const {
-  std::vector<std::string> nodes = context_.cluster.available_peers();
-  nodes.push_back(context_.config.name);
-  std::ranges::sort(nodes);
-  const std::string& lane = queue.holds_dead_letters ? queue.partner_lane : queue.lane;
-  return nodes[hash_bytes(lane) % nodes.size()] == context_.config.name;
-}
-
-void QueueControl::advance_start(Now now) {
-  if (start_deadline_ == TimePoint{}) start_deadline_ = now.mono + context_.config.start_wait;
-  started_ =
-      start_deadline_ <= now.mono || std::ranges::all_of(context_.config.queues, [this](const auto& item) {
-        const broker::DeclaredQueue* queue = catalog().find(item.first);
-        return queue == nullptr || has_route_(queue->lane);
-      });
 }
 
 void QueueControl::discard_deleted_lanes() {
@@ -219,8 +185,8 @@ void QueueControl::announce_full_queues() {
 
 // ---------------------------------------------------------------- alarms
 
-QueueControl::AlarmTexts QueueControl::backlog_alarms() const {
-  AlarmTexts alarms;
+Declarations::AlarmTexts QueueControl::backlog_alarms() const {
+  Declarations::AlarmTexts alarms;
   for_each_notable_lane(
       [&](const std::string&, const broker::DeclaredQueue* queue, const broker::QueueStats& figures) {
         if (queue == nullptr) return;
@@ -241,14 +207,6 @@ QueueControl::AlarmTexts QueueControl::backlog_alarms() const {
           member);
   }
   return alarms;
-}
-
-void QueueControl::set_alarms(AlarmTexts alarms, Now now) {
-  for (const auto& [name, text] : alarms) context_.alarms.set(name, text, now);
-  for (const auto& [name, text] : alarms_) {
-    if (!alarms.contains(name)) context_.alarms.deactivate(name, now);
-  }
-  alarms_ = std::move(alarms);
 }
 
 }  // namespace meshmq::node

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "broker/contract/ports/home_worker.hpp"
-#include "cluster/cluster.hpp"
+#include "broker/contract/queues/lane_name.hpp"
 #include "node/sessions/directory/session_directory.hpp"
 #include "node/sessions/store/store_limit.hpp"
 #include "node/streams/stream_space.hpp"
@@ -12,8 +12,6 @@ namespace meshmq::node {
 
 namespace {
 
-/// Any node creates a lane that is missing for this long, in case the first choice does not.
-constexpr Duration stream_creation_wait = std::chrono::seconds(2);
 /// The wait for a route must end within PeerCalls::answer_wait.
 constexpr Duration stream_route_wait = std::chrono::seconds(4);
 /// A read needs a deadline, because a worker that is shutting down does not respond.
@@ -22,6 +20,25 @@ constexpr Duration stream_trimmed_alarm_time = std::chrono::minutes(5);
 constexpr Duration stream_clock_tolerance = std::chrono::minutes(1);
 
 }  // namespace
+
+StreamControl::StreamControl(IntegrationContext context, std::function<bool(std::string_view)> has_route)
+    : context_(std::move(context)), has_route_(std::move(has_route)) {
+  declarations_.on_change = [this](std::string_view id) {
+    used_names_.emplace(id.substr(0, id.find('/')));
+    catalog_ = nullptr;
+  };
+}
+
+const broker::StreamCatalogPtr& StreamControl::shared_catalog() const {
+  if (catalog_) return catalog_;
+  auto made = std::make_shared<broker::StreamCatalog>();
+  for (const auto& [name, row] : declarations_.table().catalog()->all()) {
+    if (!row.holds_dead_letters)
+      made->add({row, broker::stream_lane(row.lane.substr(broker::queue_lane_prefix.size()))});
+  }
+  for (const std::string& name : used_names_) made->add_used_name(name);
+  return catalog_ = std::move(made);
+}
 
 // ---------------------------------------------------------------- workers
 
@@ -36,10 +53,10 @@ void StreamControl::tell_all(StreamCommand command) {
 }
 
 void StreamControl::write_rows(Now now) {
-  if (!declarations_.was_used()) return;
+  if (!declarations_.table().was_used()) return;
   divide_space(now);
-  if (told_.catalog == declarations_.catalog() && told_.serving == context_.is_ready()) return;
-  told_ = {declarations_.catalog(), context_.is_ready()};
+  if (told_.catalog == shared_catalog() && told_.serving == context_.is_ready()) return;
+  told_ = {shared_catalog(), context_.is_ready()};
   tell_all({told_});
   context_.store_limit.set_has_streams(!catalog().all().empty());
   create_missing_lanes(now);
@@ -82,10 +99,11 @@ std::map<std::string, broker::StreamStats> StreamControl::stats() const {
 void StreamControl::tick(Now now) {
   finish_operations(now);
   if (!context_.is_ready()) return;
-  set_alarms(declarations_.reconcile(now), now);
+  declarations_.apply_configuration(now);
+  set_alarms(now);
   create_missing_lanes(now);
   discard_obsolete_lanes();
-  if (!started_) advance_start(now);
+  declarations_.advance_start([this](const broker::DeclaredQueue& row) { return is_routed(row.name); }, now);
 }
 
 // ---------------------------------------------------------------- operators
@@ -124,38 +142,27 @@ void StreamControl::finish_operations(Now now) {
 // ---------------------------------------------------------------- lanes
 
 void StreamControl::create_missing_lanes(Now now) {
-  auto earlier = std::exchange(missing_since_, {});
-  if (!told_.serving || context_.is_leaving()) return;
+  const bool creates = told_.serving && !context_.is_leaving();
+  creation_.forget_if(
+      [&](const std::string& lane) { return !creates || told_.catalog->of_lane(lane) == nullptr; });
+  if (!creates) return;
   for (const auto& [name, stream] : told_.catalog->all()) {
-    if (!context_.directory.holders(stream.lane).empty()) continue;
-    const TimePoint since = missing_since_[stream.lane] =
-        earlier.try_emplace(stream.lane, now.mono).first->second;
-    if (is_first_choice_for(stream.lane) || since + stream_creation_wait <= now.mono)
+    if (creation_.is_due(stream.lane, stream.lane, 0, now))
       tell_home_of(stream.lane, {OpenStreamLane{stream.lane}});
   }
 }
 
-bool StreamControl::is_first_choice_for(const std::string& lane) const {
-  std::vector<std::string> nodes = context_.cluster.available_peers();
-  nodes.push_back(context_.config.name);
-  std::ranges::sort(nodes);
-  return nodes[hash_bytes(lane) % nodes.size()] == context_.config.name;
-}
-
+/// Discards the lanes of deleted or replaced streams. A lane whose declaration has not arrived yet stays.
 void StreamControl::discard_obsolete_lanes() {
+  const QueueTable& table = declarations_.table();
   for (const auto& [worker, lanes] : lanes_) {
     for (const auto& [lane, figures] : lanes) {
-      if (declarations_.is_obsolete(lane)) tell_home_of(lane, {DiscardStreamLane{lane}});
+      const std::string key = broker::queue_lane(lane.substr(broker::stream_lane_prefix.size()));
+      const broker::DeclaredQueue* row = table.catalog()->of_lane(key);
+      if (table.is_deleted(key) || (row != nullptr && !row->successor_lane.empty()))
+        tell_home_of(lane, {DiscardStreamLane{lane}});
     }
   }
-}
-
-void StreamControl::advance_start(Now now) {
-  if (start_deadline_ == TimePoint{}) start_deadline_ = now.mono + context_.config.start_wait;
-  const auto is_settled = [this](const auto& item) {
-    return catalog().find(item.first) == nullptr || is_routed(item.first);
-  };
-  started_ = start_deadline_ <= now.mono || std::ranges::all_of(context_.config.streams, is_settled);
 }
 
 // ---------------------------------------------------------------- space
@@ -199,9 +206,8 @@ void StreamControl::divide_space(Now now) {
 
 // ---------------------------------------------------------------- alarms
 
-void StreamControl::set_alarms(const std::map<std::string, std::string>& conflicts, Now now) {
-  std::map<std::string, std::string> alarms;
-  for (const auto& [name, text] : conflicts) alarms[fmt::format("stream/{}/conflict", name)] = text;
+void StreamControl::set_alarms(Now now) {
+  Declarations::AlarmTexts alarms;
   std::erase_if(shortened_at_,
                 [&](const auto& item) { return item.second + stream_trimmed_alarm_time <= now.mono; });
   for (const auto& [name, figures] : stats()) {
@@ -214,11 +220,7 @@ void StreamControl::set_alarms(const std::map<std::string, std::string>& conflic
       alarms[fmt::format("stream/{}/clock", name)] =
           fmt::format("the times in stream {} are more than a minute ahead of this node's clock", name);
   }
-  for (const auto& [name, text] : alarms) context_.alarms.set(name, text, now);
-  for (const auto& [name, text] : alarms_) {
-    if (!alarms.contains(name)) context_.alarms.deactivate(name, now);
-  }
-  alarms_ = std::move(alarms);
+  declarations_.set_alarms(std::move(alarms), now);
 }
 
 }  // namespace meshmq::node

@@ -3,13 +3,14 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "node/contract/control_part.hpp"
-#include "node/integration/integration_context.hpp"
+#include "node/integration/lane_creation.hpp"
+#include "node/queues/declarations.hpp"
 #include "node/sessions/store/disk_allowance.hpp"
 #include "node/streams/messages.hpp"
-#include "node/streams/stream_declarations.hpp"
 
 namespace meshmq::node {
 
@@ -19,15 +20,11 @@ struct ToControlStreams;
 /// Thread rule: one owner.
 class StreamControl final : public ControlPart {
  public:
-  StreamControl(IntegrationContext context, std::function<bool(std::string_view)> has_route)
-      : context_(std::move(context)),
-        has_route_(std::move(has_route)),
-        declarations_(context_.config, context_.tables, context_.writer) {}
+  StreamControl(IntegrationContext context, std::function<bool(std::string_view)> has_route);
 
-  /// A starting node accepts no clients before its configured streams store their messages.
-  bool delays_start() const { return !started_ && !context_.config.streams.empty(); }
-  StreamDeclarations& declarations() { return declarations_; }
-  const broker::StreamCatalog& catalog() const { return *declarations_.catalog(); }
+  bool delays_start() const { return declarations_.delays_start(); }
+  Declarations& declarations() { return declarations_; }
+  const broker::StreamCatalog& catalog() const { return *shared_catalog(); }
   /// The statistics of this node's streams by name, up to a tick old.
   std::map<std::string, broker::StreamStats> stats() const;
   /// The part of JournalStore::message_bytes() that belongs to streams.
@@ -52,26 +49,26 @@ class StreamControl final : public ControlPart {
     std::optional<TimePoint> deadline{};  ///< set by the next tick
   };
 
+  /// The pointer changes only when a declaration does.
+  const broker::StreamCatalogPtr& shared_catalog() const;
   void tell_home_of(std::string_view lane, StreamCommand command);
   void tell_all(StreamCommand command);
   void take_lanes(StreamLanesListed& listed, Now now);
   bool is_routed(std::string_view name) const;
   void finish_operations(Now now);
   void create_missing_lanes(Now now);
-  bool is_first_choice_for(const std::string& lane) const;
   void discard_obsolete_lanes();
-  void advance_start(Now now);
   void divide_space(Now now);
-  void set_alarms(const std::map<std::string, std::string>& conflicts, Now now);
+  void set_alarms(Now now);
 
   const IntegrationContext context_;
   const std::function<bool(std::string_view)> has_route_;
-  StreamDeclarations declarations_;
+  Declarations declarations_{context_, cluster::SharedTable::streams};
+  std::set<std::string> used_names_;  ///< includes the names of deleted streams
+  mutable broker::StreamCatalogPtr catalog_;
+  LaneCreation creation_{context_};
   StreamsChanged told_;
-  bool started_ = false;
-  TimePoint start_deadline_{};
   std::map<WorkerIndex, std::map<std::string, broker::StreamStats>> lanes_;
-  std::map<std::string, TimePoint> missing_since_;
   std::map<OperationId, Operation> operations_;
 
   std::map<WorkerIndex, std::vector<std::uint64_t>> sizes_;  ///< as of each worker's last journal batch
@@ -79,7 +76,6 @@ class StreamControl final : public ControlPart {
   std::map<std::string, DiskAllowance> disks_;     ///< by node
   StreamSpaceChanged space_;                       ///< as the workers know it
   std::map<std::string, TimePoint> shortened_at_;  ///< by lane
-  std::map<std::string, std::string> alarms_;
 };
 
 }  // namespace meshmq::node
