@@ -90,8 +90,8 @@ bool run_queue_declaration(Context& context, const Call& call) {
       return call.reject_argument(fmt::format("'{}': expected <Field>=<Value>, once for each field", word));
   }
   const QueueDone done = queue_answer(call, queue_line);
-  creates ? create_queue(context, fields, call.now, done)
-          : update_queue(context, call.words[1], fields, call.now, done);
+  creates ? queue_operations.create(context, fields, call.now, done)
+          : queue_operations.update(context, call.words[1], fields, call.now, done);
   return true;
 }
 
@@ -101,7 +101,7 @@ void run_backlog(Context& context, const Call& call, broker::BacklogAction actio
 }
 
 void run_parked_of_queue(Context& context, const Call& call) {
-  show_queue(context, call.words[1], call.now, [call](const Result<json::Value>& queue) {
+  queue_operations.show(context, call.words[1], call.now, [call](const Result<json::Value>& queue) {
     if (!queue) return call.refuse(queue.error().message);
     if ((*queue)["stats"].is_missing()) return call.refuse("no running node has this queue");
     queue_answer(call, parked_lines)(parked_total({&(*queue)["stats"], 1}));
@@ -116,13 +116,13 @@ bool run_queues(Context& context, const Call& call) {
     return answer_queue_survey(context, std::span(words).subspan(1), call.now,
                                queue_answer(call, json::to_json));
   if (call.is("list", 0)) {
-    list_queues(context, call.now, queue_answer(call, queue_lines));
+    queue_operations.list(context, call.now, queue_answer(call, queue_lines));
   } else if (call.is("show", 1)) {
-    show_queue(context, words[1], call.now, queue_answer(call, queue_details));
+    queue_operations.show(context, words[1], call.now, queue_answer(call, queue_details));
   } else if (call.is("parked", 1)) {
     run_parked_of_queue(context, call);
   } else if (call.is("delete", 1)) {
-    const Result<void> deleted = delete_queue(context, words[1], call.now);
+    const Result<void> deleted = queue_operations.remove(context, words[1], call.now);
     deleted ? call.answer("ok\n", Json("ok")) : call.refuse(deleted.error().message);
   } else if (call.is("peek", 1) || call.is("peek", 2) || call.is("peek", 3)) {
     run_backlog(context, call, broker::BacklogAction::peek, BacklogOf::queue);

@@ -49,7 +49,7 @@ std::string stream_message_line(const broker::StreamMessage& one) {
                     one.message->topic(), one.message->payload());
 }
 
-StreamDone stream_answer(const Call& call, std::string (*text_of)(const json::Value&)) {
+QueueDone stream_answer(const Call& call, std::string (*text_of)(const json::Value&)) {
   return [call, text_of](const Result<json::Value>& result) {
     result ? call.answer(text_of(*result), Json::raw(json::to_json(*result)))
            : call.refuse(result.error().message);
@@ -139,16 +139,16 @@ bool run_streams(Context& context, const Call& call) {
   if (words.size() >= 3 && words[0] == "create") {
     fields = {{"name", words[1]}, {"topic_filter", words[2]}};
     if (take_stream_fields(call, 3, fields))
-      create_stream(context, fields, call.now, stream_answer(call, stream_line));
+      stream_operations.create(context, fields, call.now, stream_answer(call, stream_line));
   } else if (words.size() >= 3 && words[0] == "update") {
     if (take_stream_fields(call, 2, fields))
-      update_stream(context, words[1], fields, call.now, stream_answer(call, stream_line));
+      stream_operations.update(context, words[1], fields, call.now, stream_answer(call, stream_line));
   } else if (call.is("list", 0)) {
-    list_streams(context, call.now, stream_answer(call, stream_lines));
+    stream_operations.list(context, call.now, stream_answer(call, stream_lines));
   } else if (call.is("show", 1)) {
-    show_stream(context, words[1], call.now, stream_answer(call, stream_details));
+    stream_operations.show(context, words[1], call.now, stream_answer(call, stream_details));
   } else if (call.is("delete", 1)) {
-    call.report(delete_stream(context, words[1], call.now));
+    call.report(stream_operations.remove(context, words[1], call.now));
   } else {
     return false;
   }

@@ -24,7 +24,7 @@ std::vector<broker::QueueDefinition> queues_where(Context& context, Wanted wante
   return queues;
 }
 
-/// Adds their figures.
+/// Passes on the settings of these queues, with the figures from the nodes that have them.
 void describe_queues(Context& context, const std::vector<broker::QueueDefinition>& queues, Now now,
                      const QueueDone& done) {
   if (queues.empty()) return done(json::Value::list());
@@ -66,8 +66,6 @@ broker::ExplainStep explain_queue(const json::Value& queue, mqtt::QoS qos) {
                       stats["node"].text(), stats["messages"].integer(), stats["consumers"].integer())};
 }
 
-}  // namespace
-
 void list_queues(Context& context, Now now, const QueueDone& done) {
   const auto is_declared = [](const broker::DeclaredQueue& queue) { return !queue.holds_dead_letters; };
   describe_queues(context, queues_where(context, is_declared), now, done);
@@ -80,25 +78,31 @@ void show_queue(Context& context, const std::string& name, Now now, const QueueD
                   [done](const Result<json::Value>& views) { done(views->items().front()); });
 }
 
-void create_queue(Context& context, const broker::QueueFields& fields, Now now, const QueueDone& done) {
-  if (const auto created = queue_declarations(context).create(fields, now); !created)
+}  // namespace
+
+constinit const DeclarationOperations queue_operations{"queue", queue_declarations, survey_queue_nodes,
+                                                       list_queues, show_queue};
+
+void DeclarationOperations::create(Context& context, const broker::QueueFields& fields, Now now,
+                                   const QueueDone& done) const {
+  if (const auto created = declarations(context).create(fields, now); !created)
     return done(tl::unexpected<Error>(created.error()));
   const std::string& name = fields.at("name");
-  survey_queue_nodes(context, {"await-route", name}, now, [=, &context](const NodeAnswers& all) {
-    if (all.all_objects()) return show_queue(context, name, now, done);
+  survey(context, {"await-route", name}, now, [=, this, &context](const NodeAnswers& all) {
+    if (all.all_objects()) return show(context, name, now, done);
     done(fail(Errc::timed_out,
-              fmt::format("queue '{}' is declared, but not all nodes route messages to it yet", name)));
+              fmt::format("{} '{}' is declared, but not all nodes route messages to it yet", noun, name)));
   });
 }
 
-void update_queue(Context& context, const std::string& name, const broker::QueueFields& fields, Now now,
-                  const QueueDone& done) {
-  const Result<void> updated = queue_declarations(context).update(name, fields, now);
-  updated ? show_queue(context, name, now, done) : done(tl::unexpected<Error>(updated.error()));
+void DeclarationOperations::update(Context& context, const std::string& name,
+                                   const broker::QueueFields& fields, Now now, const QueueDone& done) const {
+  const Result<void> updated = declarations(context).update(name, fields, now);
+  updated ? show(context, name, now, done) : done(tl::unexpected<Error>(updated.error()));
 }
 
-Result<void> delete_queue(Context& context, const std::string& name, Now now) {
-  return queue_declarations(context).remove(name, now);
+Result<void> DeclarationOperations::remove(Context& context, const std::string& name, Now now) const {
+  return declarations(context).remove(name, now);
 }
 
 void explain_queues(Context& context, const std::string& topic, mqtt::QoS qos, Now now,

@@ -10,6 +10,10 @@ namespace meshmq::admin {
 
 namespace {
 
+node::Declarations& stream_declarations(Context& context) {
+  return context.control.streams().declarations();
+}
+
 json::Value stream_stats_view(const broker::StreamStats& stats, std::string_view node) {
   return json::Value::object({{"node", node},
                               {"messages", stats.messages},
@@ -25,14 +29,35 @@ json::Value stream_stats_view(const broker::StreamStats& stats, std::string_view
 json::Value described_stream(Context& context, const broker::StreamDefinition& stream,
                              const NodeAnswers& stats) {
   json::Value view = stream_view(stream);
-  view.set("configured", context.control.streams().declarations().is_configured(stream.name));
+  view.set("configured", stream_declarations(context).is_configured(stream.name));
   for (const json::Value& of_node : stats.answers) {
     if (const json::Value* figures = of_node.find(stream.name)) view.set("stats", *figures);
   }
   return view;
 }
 
+void list_streams(Context& context, Now now, const QueueDone& done) {
+  if (context.control.streams().catalog().all().empty()) return done(json::Value::list());
+  survey_stream_nodes(context, {"stats"}, now, [&context, done](const NodeAnswers& stats) {
+    json::Value views = json::Value::list();
+    for (const auto& [name, stream] : context.control.streams().catalog().all())
+      views.push(described_stream(context, stream, stats));
+    done(views);
+  });
+}
+
+void show_stream(Context& context, const std::string& name, Now now, const QueueDone& done) {
+  const auto stream = stream_declarations(context).find(name);
+  if (!stream) return done(tl::unexpected<Error>(stream.error()));
+  survey_stream_nodes(context, {"stats"}, now, [&context, stream, done](const NodeAnswers& stats) {
+    done(described_stream(context, *stream, stats));
+  });
+}
+
 }  // namespace
+
+constinit const DeclarationOperations stream_operations{"stream", stream_declarations, survey_stream_nodes,
+                                                        list_streams, show_stream};
 
 json::Value stream_view(const broker::StreamDefinition& stream) {
   const json::Value all = queue_view(stream);
@@ -64,45 +89,6 @@ bool answer_stream_survey(Context& context, std::span<const std::string> words,
   for (const auto& [name, stats] : streams.stats()) all.set(name, stream_stats_view(stats, context.name));
   done(all);
   return true;
-}
-
-void list_streams(Context& context, Now now, const StreamDone& done) {
-  if (context.control.streams().catalog().all().empty()) return done(json::Value::list());
-  survey_stream_nodes(context, {"stats"}, now, [&context, done](const NodeAnswers& stats) {
-    json::Value views = json::Value::list();
-    for (const auto& [name, stream] : context.control.streams().catalog().all())
-      views.push(described_stream(context, stream, stats));
-    done(views);
-  });
-}
-
-void show_stream(Context& context, const std::string& name, Now now, const StreamDone& done) {
-  const auto stream = context.control.streams().declarations().find(name);
-  if (!stream) return done(tl::unexpected<Error>(stream.error()));
-  survey_stream_nodes(context, {"stats"}, now, [&context, stream, done](const NodeAnswers& stats) {
-    done(described_stream(context, *stream, stats));
-  });
-}
-
-void create_stream(Context& context, const broker::QueueFields& fields, Now now, const StreamDone& done) {
-  if (const auto created = context.control.streams().declarations().create(fields, now); !created)
-    return done(tl::unexpected<Error>(created.error()));
-  const std::string& name = fields.at("name");
-  survey_stream_nodes(context, {"await-route", name}, now, [=, &context](const NodeAnswers& answers) {
-    if (answers.all_objects()) return show_stream(context, name, now, done);
-    done(fail(Errc::timed_out,
-              fmt::format("stream '{}' is declared, but not all nodes route messages to it yet", name)));
-  });
-}
-
-void update_stream(Context& context, const std::string& name, const broker::QueueFields& fields, Now now,
-                   const StreamDone& done) {
-  const Result<void> updated = context.control.streams().declarations().update(name, fields, now);
-  updated ? show_stream(context, name, now, done) : done(tl::unexpected<Error>(updated.error()));
-}
-
-Result<void> delete_stream(Context& context, const std::string& name, Now now) {
-  return context.control.streams().declarations().remove(name, now);
 }
 
 std::vector<broker::ExplainStep> explain_streams(Context& context, const std::string& topic) {

@@ -6,28 +6,17 @@
 #include <string>
 #include <vector>
 
-#include "admin/context/ask_nodes.hpp"
-#include "admin/context/context.hpp"
+#include "admin/queues/operations.hpp"
 #include "broker/contract/streams/stream_catalog.hpp"
 #include "broker/explain.hpp"
 #include "json/value.hpp"
 
 namespace meshmq::admin {
 
-/// Receives an operation's result once, perhaps before the operation returns.
-using StreamDone = std::function<void(const Result<json::Value>&)>;
+extern const DeclarationOperations stream_operations;
 
 /// A stream's settings as JSON; queue_fields() is the reverse.
 json::Value stream_view(const broker::StreamDefinition& stream);
-
-void list_streams(Context& context, Now now, const StreamDone& done);
-void show_stream(Context& context, const std::string& name, Now now, const StreamDone& done);
-/// Succeeds once every running node routes messages to the stream.
-void create_stream(Context& context, const broker::QueueFields& fields, Now now, const StreamDone& done);
-void update_stream(Context& context, const std::string& name, const broker::QueueFields& fields, Now now,
-                   const StreamDone& done);
-/// Deletes the declaration and the messages of a stream.
-Result<void> delete_stream(Context& context, const std::string& name, Now now);
 
 /// A node answers with an object, unless the request has failed there.
 void survey_stream_nodes(Context& context, const std::vector<std::string>& words, Now now,
