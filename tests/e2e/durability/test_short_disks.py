@@ -65,8 +65,9 @@ class ShortDisks(free_space.Volumes):
         primary.kill()
         eventually(lambda: replica.ctl("clients", "list").out.count("Client(device") > len(DEVICES), "the failover")
         self.assertEqual(len(self.resume(replica, DEVICES[-1]).receive().payload), 900_000)
-        if b"san.so" not in pathlib.Path(f"/proc/{replica.process.pid}/maps").read_bytes():  # a sanitizer's heap
-            self.assertLess(peak_memory(replica) - before, 90 * MB)
+        if b"san.so" in pathlib.Path(f"/proc/{replica.process.pid}/maps").read_bytes():
+            self.skipTest("a sanitizer has a heap of its own")
+        self.assertLess(peak_memory(replica) - before, 90 * MB)
 
 
 if __name__ == "__main__":

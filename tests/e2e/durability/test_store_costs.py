@@ -35,8 +35,9 @@ class StoreCosts(SceneTest):
         for name in DEVICES:
             devices.append(consumer(node, name, "firmware", acknowledges=False, clean=False, keepalive=0))
             self.assertTrue([devices[-1].receive().payload for _ in parts] == parts)
-        if b"san.so" not in pathlib.Path(f"/proc/{node.process.pid}/maps").read_bytes():  # a sanitizer's heap
-            self.assertLess(private_bytes(node) - before, 80 * MB)
+        if b"san.so" in pathlib.Path(f"/proc/{node.process.pid}/maps").read_bytes():
+            self.skipTest("a sanitizer has a heap of its own")
+        self.assertLess(private_bytes(node) - before, 80 * MB)
 
     def test_a_retained_image_is_stored_once_and_outlives_its_first_delivery_and_its_node(self):
         primary, replica = self.scene.cluster(2)
