@@ -57,18 +57,19 @@ meshmq_sim_test(clocks SEEDS 60 OPTIONS --clocks --nodes 3 FIXED 146 1391 1575 4
 meshmq_sim_test(clocks_of_four OPTIONS --clocks --nodes 4 FIXED 3804)
 meshmq_sim_test(race SEEDS 20 OPTIONS --race)
 meshmq_sim_test(restarts SEEDS 60 OPTIONS --restarts)
-meshmq_sim_test(combined SEEDS 1000 OPTIONS --combined --min-checked 80 --skip-seed 688)
+meshmq_sim_test(combined SEEDS 1000 OPTIONS --combined --min-checked 80)
 meshmq_sim_test(group_beyond_replica FIXED 1431 OPTIONS --combined)
 meshmq_sim_test(combined FIXED 19609 OPTIONS --combined --without few_ids,small_budget)
 meshmq_sim_test(small_links FIXED 934 OPTIONS --combined --with small_links)
 meshmq_sim_test(late_import FIXED 1081 OPTIONS --combined)
 meshmq_sim_test(rare_failures FIXED 2837 4516 7147 8774 9314 11156 12280 13900 15208 15575 16207 19256 OPTIONS --combined)
 meshmq_sim_test(unconfirmed_moves FIXED 5880 7905 11289 14648 16847 17997 OPTIONS --combined)
+meshmq_sim_test(documented_exceptions FIXED 688 2404 5931 7103 16291 OPTIONS --combined)
 meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish,qos2,wills)
 meshmq_sim_test(long_wait SEEDS 200 OPTIONS --combined --with long_wait)
 meshmq_sim_test(long_faults SEEDS 12 OPTIONS --combined --with long_faults)
 meshmq_sim_test(no_handover SEEDS 100 OPTIONS --combined --with no_handover)
-meshmq_sim_test(maintenance SEEDS 200 OPTIONS --combined --faults maintenance --with qos2,shared,delayed)
+meshmq_sim_test(maintenance SEEDS 200 FIXED 1140 OPTIONS --combined --faults maintenance --with qos2,shared,delayed)
 meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all --max-seeds 400)
 # A scenario that violates nothing still fails if it misses its coverage mark.
 meshmq_sim_failure(missed_mark "MISSED MARK: none of 3 seeds .* failover of an owner.*3 passed, 0 failed"
@@ -105,10 +106,8 @@ meshmq_sim_failure(backups_without_hold "has lost message" --backups --without-h
 meshmq_sim_test(backends SEEDS 20 OPTIONS --backends)
 meshmq_sim_test(rights SEEDS 100 OPTIONS --rights)
 
-# Expected failures, which the tests above leave out with --skip-seed. See docs/internals/testing.md.
-# A subscription made during a partition misses the other side's messages, as documented. History ends that partition
-# when the subscriber's node crashes, although the nodes have not met since.
-meshmq_sim_failure(known_combined_688 ": 8 violations.* d8 .second filter. never receives 173 " --combined --seed 688)
+# Expected failures: each shows a defect of the broker. A range above must leave them out with --skip-seed.
+# See docs/internals/testing.md.
 # After a stop of all nodes, one serves alone and gives a client a second session. The merge repeats a message whose
 # PUBREC the first session has missed, and graceful stops excuse no duplicate. cluster.restart_wait prevents it.
 meshmq_sim_failure(known_combined_3697 ": 1 violations.* d3 receives 39 twice " --combined --seed 3697)
@@ -118,11 +117,8 @@ meshmq_sim_test(restart_wait OPTIONS --combined --with restart_wait FIXED 3697 1
 meshmq_sim_failure(known_combined_15262 ": 1 violations.* d5 receives 333 twice " --combined --seed 15262)
 # A session moves three times over congested links during a stop. The seed passes without its lowered limits of IDs.
 meshmq_sim_failure(known_combined_1651 ": 16 violations.* d11 receives 151 twice " --combined --seed 1651)
-# The check expects a fence 45 s after a disk begins to hang, but the node counts from its first unfinished write.
-meshmq_sim_failure(known_combined_5931 ": 1 violations.* n1@sim keeps its sessions" --combined --seed 5931)
-meshmq_sim_failure(known_combined_16291 ": 1 violations.* n4@sim keeps its sessions" --combined --seed 16291)
-# A QoS 1 message that its publisher has resent arrives early, as documented, but no excuse covers this case.
-meshmq_sim_failure(known_combined_7103 ": 1 violations.* d1 receives 153 after 155" --combined --seed 7103)
+# A restarting node gets a replay before it has numbered the sender, and later messages after that. It takes them for
+# two routes and merges them by time, so a clock that was set back reorders the messages of one publisher.
 meshmq_sim_failure(known_combined_14429 ": 1 violations.* d2 receives 121 after 124" --combined --seed 14429)
 # A node stops on a full disk, and a shared subscription then gets a message again.
 meshmq_sim_failure(known_combined_13790 ": 2 violations.* d1 receives 231 twice " --combined --seed 13790)

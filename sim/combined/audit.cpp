@@ -48,17 +48,22 @@ class Auditor {
     return entries_[message].retransmitted && entries_[message].publication.qos == mqtt::QoS::at_least_once;
   }
 
+  /// The other copy of `later` must still come, and in order, unless it was refused or evicted.
+  bool was_resent_early(const Stream& stream, const Delivery& delivery, MessageId later) const {
+    if (outcome_.faults == 0 || !is_resent_qos1(later)) return false;
+    const bool follows = stream.to_come.contains(later);
+    if (is_resent_qos1(delivery.message))
+      return follows || entries_[later].acknowledged_at < 0 || delivery.small_queue;
+    return follows && excuses_.was_buffered_at_resend(delivery, later);
+  }
+
   void check_overtakers(Stream& stream, const Delivery& delivery) {
     Excuse excuse;
     for (auto it = stream.received.upper_bound(delivery.message); it != stream.received.end();) {
       const MessageId later = *it++;
       excuse = excuses_.for_overtaking(delivery, later);
       if (!excuse.empty()) continue;
-      // The retransmission must still come, and in order, unless it was refused or evicted.
-      const bool follows =
-          stream.to_come.contains(later) || entries_[later].acknowledged_at < 0 || delivery.small_queue;
-      if (outcome_.faults == 0 || !is_resent_qos1(delivery.message) || !is_resent_qos1(later) || !follows)
-        return report(delivery, fmt::format("after {}", later));
+      if (!was_resent_early(stream, delivery, later)) return report(delivery, fmt::format("after {}", later));
       excuse = "a resent QoS 1 message arrives early";
       stream.received.erase(later);
     }

@@ -54,6 +54,7 @@ class Combined final : public Scenario {
   }
   void journal_written(const std::string& node, const node::StoreBatch& batch) override {
     trails_.written(node, batch, scheduler.now_us());
+    history_.note_write(node);
   }
   void placement_changed(const std::string& node, const node::SessionPlacement& placement) override {
     history_.set_replicas(node, placement.replica_nodes);

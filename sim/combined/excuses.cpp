@@ -478,6 +478,18 @@ Excuse Excuses::for_overtaking(const Delivery& delivery, MessageId later) const 
   return had_two_sessions(delivery.session, when, false) ? two_sessions : of_sessions(delivery, when);
 }
 
+bool Excuses::was_buffered_at_resend(const Delivery& delivery, MessageId later) const {
+  const Ledger::Entry& resent = ledger_.entries()[later];
+  const Span when = transit(delivery).widened(forwarding_time, 0);
+  const auto holds_it = [&](const Trail::Buffering& buffering) {
+    // A node that gets the retransmission itself must route it behind its own buffer.
+    const bool was_bypassed = resent.sent_to.size() > resent.sent_to.count(buffering.node);
+    return was_bypassed && buffering.span.contains(resent.last_sent_at) &&
+           history_.session(delivery.session).was_on(buffering.target, when);
+  };
+  return std::ranges::any_of(trails_.of(delivery.message).bufferings, holds_it);
+}
+
 Excuse Excuses::for_new_session(Span connecting) const {
   if (plan_.nodes == 1) return {};
   if (plan_.config.pauses_minority()) {

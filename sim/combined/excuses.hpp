@@ -38,6 +38,8 @@ class Excuses {
   Excuse for_duplicate(const Delivery& delivery) const;
   /// Why the message `later` of the same publisher may have come before this delivery.
   Excuse for_overtaking(const Delivery& delivery, MessageId later) const;
+  /// Whether the message was waiting in one node's buffer when its publisher resent `later` to another.
+  bool was_buffered_at_resend(const Delivery& delivery, MessageId later) const;
   Excuse for_new_session(Span connecting) const;
   /// Why a change of subscriptions may not hold.
   Excuse for_undone_change(const std::string& client_id, Span since) const;

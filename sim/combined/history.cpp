@@ -49,6 +49,13 @@ void History::end_cause(unsigned kinds, const std::string& node) {
   }
 }
 
+void History::note_write(const std::string& node) {
+  for (Outage& outage : outages_) {
+    if (outage.kind == Outage::disk_stall && outage.node == node)
+      outage.first_write = std::min(outage.first_write, now());
+  }
+}
+
 void History::losses_are_repaired() {
   for (Outage& outage : outages_) {
     if (std::ranges::count(members_, outage.node) == 0)

@@ -34,6 +34,7 @@ struct Outage {
   /// Ends when the cause is over, and the node serves and has its links again.
   Span span;
   Micros cause_ends = Span::open;
+  Micros first_write = Span::open;  ///< of the node's session store, since a disk stall began
 
   bool affects(const std::string& name) const { return node == name || peer == name; }
 };
@@ -78,6 +79,8 @@ class History {
 
   /// These nodes have a complete replica of the node's journal from now on.
   void set_replicas(const std::string& node, const std::vector<std::string>& replica_nodes);
+  /// The node hands a write of its session store to its disk.
+  void note_write(const std::string& node);
   /// A node has counted message IDs that it dropped at a bound.
   void note_dropped_ids() { dropped_ids_ = true; }
 

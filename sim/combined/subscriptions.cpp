@@ -40,7 +40,14 @@ void Combined::change_subscriptions(Client& client) {
 /// With keep_serving, a subscription that is made during a partition misses what the other side accepts.
 bool Combined::is_in_force(const SecondSubscription& second) const {
   if (!second.wanted || second.change.end == Span::open) return false;
-  const auto was_made_in = [&](const Outage& outage) { return outage.span.overlaps(second.change); };
+  const auto was_made_in = [&](const Outage& outage) {
+    // A link that breaks again before its nodes have met has not carried the subscription.
+    const auto leads_to_it = [&](const Outage& earlier) {
+      return !outage.peer.empty() && earlier.affects(outage.node) && earlier.affects(outage.peer) &&
+             earlier.span.contains(outage.span.begin);
+    };
+    return outage.span.overlaps(second.change) || history_.any(Outage::partition, second.change, leads_to_it);
+  };
   return plan_.config.pauses_minority() ||
          !history_.any(Outage::partition | Outage::disk_stall, {scheduler.now_us()}, was_made_in);
 }

@@ -76,7 +76,12 @@ void Troubles::hanging_disk() {
   watch_at_leisure(time - 1_s);
   const node::ControlStats stats = run_.find(node_)->control().stats();
   const bool is_linked = run_.find(node_)->linked(other_node());
-  if (time > 45_s && stats.durable_sessions != 0 && is_linked) run_.violated(node_ + " keeps its sessions");
+  // The node learns of the stall from its first write, and then takes a moment to disconnect its clients.
+  const Micros now = run_.scheduler.now_us();
+  const Micros limit = run_.plan_.config.disk_stall_timeout.count() * 1_ms + 1_s;
+  const auto has_timed_out = [&](const Outage& stall) { return now - stall.first_write > limit; };
+  const bool is_overdue = time > 45_s && run_.history_.any(Outage::disk_stall, {now}, has_timed_out);
+  if (is_overdue && stats.durable_sessions != 0 && is_linked) run_.violated(node_ + " keeps its sessions");
   watch(2_s);
 }
 
