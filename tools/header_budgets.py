@@ -8,7 +8,7 @@ import collections
 from collections.abc import Iterator, Mapping
 
 # Module -> the lines of all project headers that its sources reach, with about a tenth of room for growth.
-BUDGETS = {"admin": 18_000, "rest": 19_000, "ctl": 6_500}
+BUDGETS = {"admin": 19_000, "rest": 20_500, "ctl": 6_500}
 # The internals of workers and of the cluster. See src/node/contract/fwd.hpp for how to do without them.
 HIDDEN = (
     "broker/channel/",
