@@ -4,6 +4,7 @@
 
 #include "base/seeded_entropy.hpp"
 #include "cluster/routing/route_table.hpp"
+#include "node/contract/ports.hpp"
 #include "node/control.hpp"
 
 namespace meshmq::node {
