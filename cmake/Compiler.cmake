@@ -30,7 +30,7 @@ if(MESHMQ_WERROR)
   add_compile_options(-Werror)
 endif()
 add_compile_definitions(
-  BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_REGEX BOOST_ASIO_DISABLE_BOOST_DATE_TIME FMT_ENFORCE_COMPILE_STRING=0)
+  BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_REGEX BOOST_ASIO_DISABLE_BOOST_DATE_TIME)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ collects its own garbage from 128 MB on, which every unit here exceeds several times.
