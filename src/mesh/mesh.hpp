@@ -2,6 +2,7 @@
 // This node's place in the mesh: named, found through EPMD, linked to other nodes by the distribution
 // protocol.
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <limits>
@@ -18,13 +19,26 @@
 #include "erldist/secure_channel.hpp"
 #include "erldist/services.hpp"
 #include "erldist/term.hpp"
-#include "mesh/last_heard.hpp"
 
 namespace boost::asio {
 class io_context;
 }
 
 namespace meshmq::mesh {
+
+/// Tells a peer whose control thread is busy from one that has failed. Thread rule: any thread.
+class LastHeard {
+ public:
+  /// Rarely writes, because all workers share the cache line.
+  void set(TimePoint now) {
+    if (now - get() >= resolution) at_.store(now, std::memory_order_relaxed);
+  }
+  TimePoint get() const { return at_.load(std::memory_order_relaxed); }
+
+ private:
+  static constexpr Duration resolution{50};
+  std::atomic<TimePoint> at_{};
+};
 
 struct MeshOptions {
   std::string node;    ///< node.name

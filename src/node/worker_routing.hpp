@@ -141,7 +141,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void apply_backpressure(broker::RouteResult& result);
   void watch_slow_links();
 
-  // --- worker_routing_hints.cpp
+  // --- hinted handoff
   /// Stores a message for the unreachable nodes. True: HintedHandoff has written it.
   bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);
   bool routes_are_unknown();

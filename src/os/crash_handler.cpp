@@ -1,12 +1,15 @@
 #include "os/crash_handler.hpp"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include <array>
 #include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <exception>
 #include <filesystem>
 #include <fstream>
@@ -14,12 +17,28 @@
 
 #include "base/assertion_failure.hpp"
 #include "os/fatal_signals.hpp"
-#include "os/fixed_text.hpp"
 #include "os/stack_trace.hpp"
 
 // The heap may be corrupt and any lock may be held, so reporting uses neither the heap nor the logger.
 
 namespace meshmq::os {
+
+/// What does not fit is cut off.
+template <std::size_t Capacity>
+class FixedText {
+ public:
+  template <class... Args>
+  void add(fmt::format_string<Args...> format, Args&&... args) {
+    const auto result =
+        fmt::format_to_n(bytes_.data() + size_, Capacity - size_, format, std::forward<Args>(args)...);
+    size_ = static_cast<std::size_t>(result.out - bytes_.data());
+  }
+  std::string_view view() const { return {bytes_.data(), size_}; }
+
+ private:
+  std::array<char, Capacity> bytes_{};
+  std::size_t size_ = 0;
+};
 
 namespace {
 

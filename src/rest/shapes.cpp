@@ -5,21 +5,340 @@
 
 #include "broker/contract/reports/traffic.hpp"
 #include "rest/contract/schema.hpp"
-#include "rest/openapi/built_in_shapes.hpp"
-#include "rest/openapi/chain_shapes.hpp"
-#include "rest/openapi/diagnosis_shapes.hpp"
-#include "rest/openapi/dynsec_shapes.hpp"
-#include "rest/openapi/history_shapes.hpp"
-#include "rest/openapi/import_shapes.hpp"
-#include "rest/openapi/listener_shapes.hpp"
-#include "rest/openapi/live_shapes.hpp"
-#include "rest/openapi/refusal_shapes.hpp"
 #include "rest/openapi/rule_shapes.hpp"
-#include "rest/openapi/tap_shapes.hpp"
 
 namespace meshmq::rest {
 
 namespace {
+
+constexpr Field access_backend[] = {
+    {"name", "string", "`mnesia` is the built-in database of users and ACL rules"},
+    for_viewers(ForViewers::hidden, {"server", "string", "Server address and TLS status"}),
+    {"state", "string", "`up` or `down`"},
+    {"on_error", "string", "`deny` or `ignore`"},
+    {"questions", "[string]", "Of `connect`, `superuser`, `rules`, `topic`"},
+    {"allow", "integer", "Clients accepted"},
+    {"deny", "integer", "Clients rejected"},
+    {"unknown", "integer", "Clients not recognized and passed to the next backend"},
+    {"failed", "integer", "Clients left without a result"},
+    {"queries", "integer", "Queries sent to the backend"},
+    {"cache_hits", "integer", "Lookups served from the cache"},
+    {"coalesced", "integer", "Lookups merged into a query in progress"},
+    {"errors", "integer", "Failed queries, including timeouts"},
+    {"timeouts", "integer", ""},
+    {"query_ms", "integer", "Total query time in milliseconds"},
+    {"pending", "integer", "Queries running or queued"},
+    {"cached", "integer", "Results in the cache"},
+    for_viewers(ForViewers::hidden, {"last_error", "string", "Empty if there was none"}),
+    {"last_error_at", "integer", "Unix time in milliseconds; 0 if no query has failed"},
+};
+constexpr Field access_chain[] = {{"node", "string", ""},
+                                  {"zones", "[AccessZone]", "The default zone first"},
+                                  {"backends", "[AccessBackend]", ""}};
+constexpr Field access_client[] = {
+    {"username", "string", "", true},
+    holding(Holds::secret, {"password", "string", "", true}),
+    {"clientid", "string", "Default: `meshmq-try`", true},
+    {"peerhost", "string", "Default: 127.0.0.1", true},
+    {"zone", "string", "Default: `external`", true},
+};
+constexpr Field access_findings[] = {
+    {"node", "string", ""},
+    {"clients", "integer", ""},
+    {"subscriptions", "integer", ""},
+    {"unchecked", "integer", "Subscriptions on which only a backend or the next login can decide"},
+    {"suspended", "integer", "All suspended subscriptions; absent for an older node", true},
+    {"resumed", "integer", "Suspended subscriptions that are allowed again; absent for an older node", true},
+    {"examples", "[string]", "At most 20"},
+    {"error", "string", "Why the node has no result; empty if it has one"},
+};
+constexpr Field access_forget[] = {
+    {"username", "string", "", true}, {"clientid", "string", "", true}, {"all", "boolean", "", true}};
+constexpr Field access_opinion[] = {
+    {"name", "string", ""},       {"says", "string", "`allow`, `deny`, `unknown` or `failed`"},
+    {"why", "string", ""},        {"question", "string", "The query, with secrets removed"},
+    {"superuser", "boolean", ""}, {"rules", "[string]", "ACL rules; the first match applies"},
+    {"ms", "integer", ""},
+};
+constexpr Field access_trial[] = {
+    {"result", "string", "`allow`, `anonymous`, `deny` or `failed`; bans are not checked"},
+    {"reason_code", "integer", "Of CONNACK"},
+    {"backend", "string", "The backend that decided; empty if none did"},
+    {"why", "string", ""},
+    {"superuser", "boolean", ""},
+    {"backends", "[AccessOpinion]", ""},
+};
+constexpr Field access_zone[] = {
+    {"name", "string", ""},
+    {"allow_anonymous", "boolean", ""},
+    {"acl_nomatch", "string", "`allow` or `deny`"},
+    {"auth_order", "[string]", ""},
+    {"acl_order", "[string]", ""},
+};
+
+namespace live_shapes {
+constexpr Field update[] = {
+    {"type", "string", "`live`"},
+    {"at", "integer", "Milliseconds since 1970"},
+    {"node", "string", "The node that sent the update"},
+    {"nodes", "[LiveNode]", "The nodes that answered"},
+    {"stopped", "[string]", "Members that are not running"},
+    {"unanswered", "[string]", "Nodes that did not answer"},
+    {"partitions", "[[string]]", "The sides of a network partition"},
+    {"apart", "[string]", "Nodes kept separate by `cluster.autoheal = off`"},
+    {"recovery", "[RecoveryTask]", "What the nodes copy, buffer or wait for"},
+    {"healed_at", "integer", "When the last partition healed, in milliseconds since 1970; 0: never"},
+};
+constexpr Field recovery_task[] = {
+    {"node", "string", "The node that has the task"},
+    {"task", "string", "`buffering`, `replaying`, `replicating`, `promoting`, `waiting` or `moving`"},
+    {"peer", "string", "The node that the task concerns"},
+    {"sessions_left", "integer", "0 if unknown"},
+    {"bytes_left", "integer", "An estimate; 0 if unknown"},
+    {"bytes_done", "integer", "0 if unknown"},
+};
+constexpr Field one_node[] = {
+    {"node", "string", ""},
+    {"version", "string", ""},
+    {"uptime_s", "integer", ""},
+    {"at", "integer", "The node's own time, in milliseconds since 1970"},
+    {"connections", "integer", ""},
+    {"sessions", "integer", ""},
+    {"subscriptions", "integer", ""},
+    {"topics", "integer", "Topic filters in the route table"},
+    {"retained", "integer", "Retained messages"},
+    {"delayed", "integer", "Delayed messages"},
+    {"replicated_bytes", "integer", "Bytes of replicated tables sent to other nodes"},
+    {"alarms", "integer", "Active alarms"},
+    {"received", "integer", "The metric `messages.received`"},
+    {"sent", "integer", "The metric `messages.sent`"},
+    {"dropped", "integer", "The metric `messages.dropped`"},
+    {"dropped_no_subscribers", "integer", "The metric `messages.dropped.no_subscribers`"},
+    {"delivery_dropped", "integer", "The metric `delivery.dropped`"},
+    {"bytes_received", "integer", "The metric `bytes.received`"},
+    {"bytes_sent", "integer", "The metric `bytes.sent`"},
+    {"forwarded", "integer", "The metric `messages.forward`"},
+    {"forward_received", "integer", "The metric `messages.forward.received`"},
+    {"load1", "number", "The machine's one-minute load average"},
+    {"cpu_ms", "integer", "CPU time of the process"},
+    {"cpu_ticks", "integer", "All CPU time of the machine, in clock ticks"},
+    {"cpu_busy_ticks", "integer", "The part of `cpu_ticks` that was not idle"},
+    {"memory_used", "integer", "Resident memory of the process, in bytes"},
+    {"memory_total", "integer", "Memory of the machine, in bytes"},
+    {"memory_available", "integer", "Available memory of the machine, in bytes"},
+    {"links", "[LiveLink]", ""},
+};
+constexpr Field link[] = {
+    {"node", "string", ""},
+    {"forwarded", "integer", "Messages forwarded to that node"},
+    {"rtt_us", "integer", "Round-trip time; absent until it has been measured", true},
+};
+}  // namespace live_shapes
+
+constexpr Field dynsec_state[] = {
+    {"enabled", "boolean", "auth.dynsec.enable on this node"},
+    {"clients", "integer", ""},
+    {"groups", "integer", ""},
+    {"roles", "integer", ""},
+    {"anonymous_group", "string", "Empty if there is none"},
+    {"defaults", "DynsecDefaults", "What is allowed if no role decides"},
+    {"commands", "integer", "Commands that this node has run since it started"},
+    {"failed", "integer", "Those of them that returned an error"},
+    {"over_limit", "integer", "Messages, commands and logins that a limit has refused on this node"},
+};
+constexpr Field dynsec_acl[] = {{"acltype", "string", ""},
+                                {"topic", "string", ""},
+                                {"priority", "integer", ""},
+                                {"allow", "boolean", ""}};
+constexpr Field dynsec_client[] = {
+    {"username", "string", ""},        {"clientid", "string", "The only client ID that it may use", true},
+    {"textname", "string", "", true},  {"textdescription", "string", "", true},
+    {"disabled", "boolean", "", true}, {"roles", "[DynsecLink]", ""},
+    {"groups", "[DynsecLink]", ""},
+};
+constexpr Field dynsec_defaults[] = {
+    {"publishClientSend", "boolean", ""},
+    {"publishClientReceive", "boolean", ""},
+    {"subscribe", "boolean", ""},
+    {"unsubscribe", "boolean", "Not enforced"},
+};
+constexpr Field dynsec_group[] = {
+    {"groupname", "string", ""},   {"textname", "string", "", true}, {"textdescription", "string", "", true},
+    {"roles", "[DynsecLink]", ""}, {"members", "integer", ""},
+};
+constexpr Field dynsec_link[] = {
+    {"rolename", "string", "", true},
+    {"groupname", "string", "", true},
+    {"priority", "integer", "Default: -1", true},
+};
+constexpr Field dynsec_role[] = {
+    {"rolename", "string", ""},
+    {"textname", "string", "", true},
+    {"textdescription", "string", "", true},
+    {"allowwildcardsubs", "boolean", "Default: true", true},
+    {"acls", "[DynsecAcl]", "In the order of their evaluation"},
+};
+
+namespace built_in_shapes {
+constexpr Field for_clientid = {"clientid", "string", "", true};
+constexpr Field for_username = {"username", "string", "", true};
+constexpr Field for_all = {"all", "string", "`$all`; implied without `clientid` and `username`", true};
+constexpr Field filter = {"topic", "string", "A topic filter; `eq a/#` matches only the literal filter"};
+constexpr Field action = {"action", "string", "`pub`, `sub` or `pubsub`"};
+constexpr Field verdict = {"access", "string", "`allow` or `deny`"};
+
+constexpr Field acl_rule[] = {for_clientid, for_username, for_all, filter, action, verdict};
+constexpr Field acl_rule_added[] = {
+    for_clientid, for_username, for_all, filter, action, verdict, {"result", "string", "`ok`"}};
+constexpr Field acl_list[] = {
+    for_clientid, for_username, for_all, {"rules", "[AclListRule]", "The first match applies"}};
+constexpr Field acl_list_rule[] = {
+    {"permission", "string", "`allow` or `deny`"},
+    {"action", "string", "`publish`, `subscribe` or `all`"},
+    filter,
+    {"qos", "[integer]", "Default: every level", true},
+    {"retain", "boolean", "Default: either", true},
+};
+constexpr Field user_file[] = {
+    holding(Holds::file, {"file", "string", "The bytes of a CSV or JSON file, in base64"}),
+    {"type", "string", "`plain` (default) for passwords, or `hash`", true},
+    {"hash_format", "string", "With `hash`. Default: `auth.mnesia.import_hash`", true},
+    {"overwrite", "boolean", "Replace existing users. Default: false", true},
+};
+constexpr Field user_file_report[] = {
+    {"added", "integer", ""},
+    {"replaced", "integer", ""},
+    {"skipped", "integer", "Users that already exist"},
+    {"remark", "string", "Not empty if `auth.mnesia.bulk_threshold` has applied"},
+};
+}  // namespace built_in_shapes
+
+namespace diagnosis_shapes {
+constexpr Field checkup[] = {
+    {"checked", "[string]", "The nodes that were checked"},
+    {"findings", "[Finding]", "The most severe first"},
+    {"last_backup_age", "integer", "Seconds since the last backup; absent if there was none", true},
+};
+
+constexpr Field finding[] = {
+    {"id", "string", "Name of the check or alarm"}, {"severity", "string", "serious, warning or advice"},
+    {"nodes", "[string]", "The affected nodes"},    {"message", "string", "Human-readable"},
+    {"remedy", "string", "Human-readable"},
+};
+
+constexpr Field history[] = {
+    {"connections", "[EndedConnection]", "The latest first"},
+    {"unanswered", "[string]", "Nodes that did not respond, or run an older version"},
+};
+
+constexpr Field connection[] = {
+    {"node", "string", ""},
+    {"peername", "string", "Address and port"},
+    {"connected_at", "integer", "Milliseconds since 1970"},
+    {"disconnected_at", "integer", "Milliseconds since 1970"},
+    {"reason", "string", "As in the event client.disconnected, such as keepalive_timeout"},
+    {"detail", "string", "Human-readable; may be empty"},
+};
+}  // namespace diagnosis_shapes
+
+namespace history_shapes {
+constexpr Field all_nodes[] = {
+    {"at", "integer", "Start of the last interval, in milliseconds since 1970"},
+    {"interval_ms", "integer", ""},
+    {"nodes", "[RateSeries]", ""},
+};
+constexpr Field one_node[] = {
+    {"node", "string", ""},
+    {"connections", "[number|null]", "The last count in each interval"},
+    {"subscriptions", "[number|null]", "The last count in each interval"},
+    {"topics", "[number|null]", "The last count in each interval"},
+    {"received", "[number|null]", "Mean messages per second"},
+    {"sent", "[number|null]", "Mean messages per second"},
+    {"dropped", "[number|null]", "Mean messages per second"},
+    {"forwarded", "[number|null]", "Mean messages per second"},
+    {"bytes_received", "[number|null]", "Mean bytes per second"},
+    {"bytes_sent", "[number|null]", "Mean bytes per second"},
+};
+}  // namespace history_shapes
+
+namespace import_shapes {
+constexpr Field file_name[] = {
+    {"filename", "string", "Name of an export file on this node"},
+    {"env", "any", "Overrides fields of the file, such as `auth.mnesia.as` for EMQ X before 4.3", true},
+    {"dry_run", "boolean", "Only report what would change", true},
+    {"add_only", "boolean", "Keep the entries that exist", true},
+};
+constexpr Field data_import[] = {
+    {"imported", "counters", "Imported rows, by section"},
+    {"notes", "[string]", "Skipped entries, with the reason"},
+    {"remarks", "[string]", "Informational messages"},
+    {"changes", "[DataImportChange]", "The entries that differ from those of the cluster"},
+};
+constexpr Field change[] = {
+    {"action", "string", "add, replace, or keep if `add_only` prevents a replacement"},
+    {"section", "string", "Section of the export"},
+    {"count", "integer", "Number of entries"},
+    {"names", "[string]", "The first 1,000 of them"},
+};
+}  // namespace import_shapes
+
+namespace listener_shapes {
+constexpr Field listener[] = {
+    {"protocol", "string", "mqtt:tcp, http:dashboard, ..."},
+    {"listen_on", "string", "Address and port; only the port for HTTP listeners"},
+    {"identifier", "string", "Absent for HTTP listeners", true},
+    {"acceptors", "integer", ""},
+    {"max_conns", "integer", ""},
+    {"current_conns", "integer", ""},
+    {"shutdown_count", "counters|[any]", "Closed connections by reason; an empty list if there are none"},
+    {"running", "boolean", "false if the listener is stopped; absent while it runs", true},
+    {"certificates", "[ListenerCertificate]", "On request, for TLS listeners", true},
+};
+constexpr Field certificate[] = {
+    {"key", "string", "The listener's key that names the file, such as certfile"},
+    {"path", "string", ""},
+    {"names", "[string]", "The host names of a certfile"},
+    {"expires_at", "integer", "The earliest expiry in the file, in seconds since 1970"},
+};
+}  // namespace listener_shapes
+
+namespace refusal_shapes {
+constexpr Field refusal[] = {
+    {"node", "string", "Node that refused"},
+    {"clientid", "string", "Empty if the client has sent none"},
+    {"username", "string", ""},
+    {"peername", "string", "Address and port"},
+    {"kind", "string", "connect, disconnect, publish, subscribe, delivery or throttle"},
+    {"topic", "string", "Topic or filter, if known"},
+    {"reason", "string", "Human-readable, naming the ACL rule or configuration key"},
+    {"count", "integer", "Occurrences; the other fields describe the latest"},
+    {"first_at", "integer", "Milliseconds since 1970"},
+    {"last_at", "integer", "Milliseconds since 1970"},
+};
+}  // namespace refusal_shapes
+
+namespace tap_shapes {
+constexpr Field batch[] = {
+    {"node", "string", ""},
+    {"state", "string",
+     "complete; sampled: a limit was reached; opened: by this request; refused: too many taps are open; "
+     "unsupported: an older node"},
+    {"skipped", "integer", "Matching messages that no sample stands for"},
+    {"samples", "[TapSample]", "A topic may appear more than once"},
+};
+constexpr Field sample[] = {
+    {"topic", "string", ""},
+    {"count", "integer", "The messages that it stands for"},
+    {"at", "integer", "Milliseconds since 1970"},
+    {"qos", "integer", ""},
+    {"retain", "boolean", ""},
+    {"from_clientid", "string", ""},
+    {"payload_size", "integer", ""},
+    for_viewers(
+        ForViewers::verbatim,
+        {"payload", "string", "Base64 of at most 4096 bytes. Viewers get only retained payloads.", true}),
+};
+}  // namespace tap_shapes
 
 constexpr Field role = {"role", "string", "`administrator`, `viewer`, or for a key `publisher`"};
 constexpr Field next_role = {"role", "string", "`administrator`, `viewer`, or for a key `publisher`", true};

@@ -1,8 +1,11 @@
 #pragma once
 // One open resource on the sinks thread: its destination, and the host that the destination talks to.
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -10,12 +13,35 @@
 #include <string>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "sinks/destination.hpp"
 #include "sinks/service.hpp"
-#include "sinks/thread_link.hpp"
 
 namespace meshmq::sinks {
+
+/// Calls keep their order, and those that are made together wake the other thread once. Thread rule: the loop
+/// of `from`.
+class ThreadLink {
+ public:
+  ThreadLink(boost::asio::io_context& from, boost::asio::io_context& to) : from_(from), to_(to) {}
+
+  void post(std::function<void()> call) {
+    if (calls_.empty()) boost::asio::post(from_, [this] { flush(); });
+    calls_.push_back(std::move(call));
+  }
+
+ private:
+  void flush() {
+    boost::asio::post(to_, [calls = std::exchange(calls_, {})] {
+      for (const auto& call : calls) call();
+    });
+  }
+
+  boost::asio::io_context& from_;
+  boost::asio::io_context& to_;
+  std::vector<std::function<void()>> calls_;
+};
 
 /// What all sinks of a node share.
 struct Runtime {

@@ -1,6 +1,7 @@
 #pragma once
 // The management interfaces' access to the node: sends requests and dispatches their responses.
 
+#include <cstddef>
 #include <deque>
 #include <functional>
 #include <map>
@@ -16,7 +17,6 @@
 #include "admin/context/configuration.hpp"
 #include "admin/context/effect.hpp"
 #include "admin/context/host.hpp"
-#include "admin/context/import_progress.hpp"
 #include "admin/context/sso_counters.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
@@ -25,6 +25,14 @@
 #include "node/control.hpp"
 
 namespace meshmq::admin {
+
+/// The state of a user import that runs in the background.
+struct ImportProgress {
+  bool running = true;
+  std::size_t total = 0;  ///< passwords to hash
+  std::size_t hashed = 0;
+  std::size_t stored = 0;  ///< users, once it has finished
+};
 
 class BackupFiles;
 class Diagnostics;

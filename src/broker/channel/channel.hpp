@@ -6,12 +6,12 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 
 #include "base/time.hpp"
 #include "broker/acl/client_acl.hpp"
 #include "broker/channel/ack_queue.hpp"
 #include "broker/channel/authentication.hpp"
-#include "broker/channel/topic_aliases.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/ports/claim_failure.hpp"
@@ -20,6 +20,30 @@
 #include "mqtt/types.hpp"
 
 namespace meshmq::broker {
+
+/// Lives as long as its connection. Limits: Config::topic_alias_max aliases (mqtt.max_topic_alias), checked
+/// by the caller, and `bytes_max` bytes of topics.
+class TopicAliases {
+ public:
+  /// Adds or replaces an alias. False if the topics would take more than `bytes_max`.
+  [[nodiscard]] bool set(std::uint16_t alias, std::string_view topic, std::size_t bytes_max) {
+    std::string& known = topics_[alias];
+    const std::size_t bytes = bytes_ - known.size() + topic.size();
+    if (bytes > bytes_max) return false;
+    bytes_ = bytes;
+    known.assign(topic);
+    return true;
+  }
+  /// Empty if the alias is not set.
+  std::string_view find(std::uint16_t alias) const {
+    const auto it = topics_.find(alias);
+    return it == topics_.end() ? std::string_view() : std::string_view(it->second);
+  }
+
+ private:
+  std::unordered_map<std::uint16_t, std::string> topics_;
+  std::size_t bytes_ = 0;
+};
 
 ///   open() -> connecting --CONNECT--> connected -> closed -> Broker::closed()
 ///              ^   |--- another worker is the home worker --> moved

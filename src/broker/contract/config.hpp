@@ -13,7 +13,6 @@
 #include "broker/contract/messages/shared_pick.hpp"
 #include "broker/contract/reports/slow_subscribers.hpp"
 #include "broker/contract/settings/auto_subscription.hpp"
-#include "broker/contract/settings/dedup_limits.hpp"
 #include "broker/contract/settings/flapping.hpp"
 #include "broker/contract/settings/paging.hpp"
 #include "broker/contract/settings/queue_priorities.hpp"
@@ -22,6 +21,16 @@
 #include "topic/rewrite.hpp"
 
 namespace meshmq::broker {
+
+/// Reaching one can cause a duplicate, but no loss. Not configurable; tests and the simulator lower them.
+struct DedupLimits {
+  std::size_t session_ids = 65'536;    ///< the DedupWindow of one session
+  std::size_t worker_ids = 500'000;    ///< those of all sessions of a worker
+  std::size_t stored_ids = 1'000'000;  ///< on a node's disk
+  std::size_t arrival_ids = 100'000;   ///< the ReceivedMessages of one session
+  std::size_t unmerged_ids = 10'000;   ///< the same, while an older session of its client is unreachable
+  std::size_t outbox_ranges = 256;     ///< the OutboxRanges of one session
+};
 
 /// A listener names the zone of its clients, whose limits then apply. This object holds the settings of zone
 /// 0; members marked "node" are read from zone 0 only.

@@ -46,7 +46,7 @@ class StreamAppender {
 ///
 /// Messages leave in this order: those in flight before a reconnect, the queue, then retained messages for
 /// new subscriptions, none of them after a newer message of its topic. Every dropped message is counted with
-/// its reason. Queue limits are in delivery_queue.cpp. Thread rule: one owner.
+/// its reason. Thread rule: one owner.
 class Delivery {
  public:
   static constexpr Duration reconnect_grace = std::chrono::seconds(60);

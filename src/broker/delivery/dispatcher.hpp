@@ -4,12 +4,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
 #include "base/time.hpp"
 #include "broker/contract/metrics.hpp"
-#include "broker/delivery/copy_tally.hpp"
+#include "broker/contract/settings/rate_limits.hpp"
 #include "broker/delivery/delivery.hpp"
 #include "broker/delivery/fresh_values.hpp"
 #include "broker/delivery/publish_frames.hpp"
@@ -19,6 +20,17 @@
 #include "mqtt/message.hpp"
 
 namespace meshmq::broker {
+
+/// Throttling switches the tally on while there are quotas, and empties it. Thread rule: one owner.
+struct CopyTally {
+  bool on = false;
+  QuotaUse::Counts by_publisher;
+
+  /// A message from another node has been charged there.
+  [[gnu::cold]] void add(const mqtt::Message& message, std::size_t copies) {
+    if (copies != 0 && message.origin() == 0) by_publisher[std::string(message.publisher())] += copies;
+  }
+};
 
 /// The fan-out of one worker. One matching filter, the usual case, is one run through its list. Several are
 /// merged first: a client gets one copy for each Subscription Identifier of its subscriptions, and one for

@@ -18,11 +18,37 @@
 #include "broker/journal/joinable_rows.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "broker/journal/page_requests.hpp"
-#include "broker/journal/sessions_by_number.hpp"
 #include "broker/journal/shared_messages.hpp"
 #include "broker/session/session.hpp"
+#include "topic/sharded_slots.hpp"
 
 namespace meshmq::broker {
+
+/// Growth rehashes only a small part of the table. Thread rule: one owner.
+class SessionsByNumber {
+ public:
+  Session* find(RowNumber number) const {
+    const auto* slot = slots_.find(key_of(number));
+    return slot == nullptr ? nullptr : slot->payload;
+  }
+  Session*& operator[](RowNumber number) {
+    auto* slot = slots_.find(key_of(number));
+    return (slot == nullptr ? slots_.insert(key_of(number)) : *slot).payload;
+  }
+  void erase(RowNumber number) {
+    if (auto* slot = slots_.find(key_of(number))) slots_.erase(*slot);
+  }
+  std::size_t size() const { return slots_.size(); }
+
+ private:
+  /// Both steps are reversible, so different numbers have different keys.
+  static std::uint64_t key_of(RowNumber number) {
+    const std::uint64_t spread = (number + 1) * 0x9E3779B97F4A7C15ULL;
+    return spread ^ spread >> 32;
+  }
+
+  topic::ShardedSlots<Session*> slots_;
+};
 
 /// When a change must be committed.
 enum class Urgency : std::uint8_t {
@@ -115,7 +141,7 @@ class SessionJournal {
     if (session.journal) given_back_.push_back({session.journal->number, outgoing.row, now.mono + transit});
   }
 
-  // --- duplicates from a crashed node or a former owner: journal_dedup.cpp
+  // --- duplicates from a crashed node or a former owner
   bool is_repetition(const Session& session, const Outgoing& outgoing);
   /// The first copy of the message that is being dispatched may not be committed yet.
   void wait_for_original_commit() {

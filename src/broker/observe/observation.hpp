@@ -2,17 +2,19 @@
 // Observation of individual deliveries: traces, topic metrics, slow subscribers, latencies, events for rules.
 
 #include <cstdint>
+#include <deque>
 #include <limits>
+#include <string>
 #include <string_view>
 
 #include "base/histogram.hpp"
 #include "base/log.hpp"
+#include "base/printable.hpp"
 #include "base/time.hpp"
 #include "broker/contract/reports/discards.hpp"
 #include "broker/contract/reports/slow_subscribers.hpp"
 #include "broker/observe/connection_log.hpp"
 #include "broker/observe/events.hpp"
-#include "broker/observe/expired_sessions.hpp"
 #include "broker/observe/refusal_log.hpp"
 #include "broker/observe/taps.hpp"
 #include "broker/observe/topic_metrics.hpp"
@@ -21,6 +23,30 @@
 #include "mqtt/message.hpp"
 
 namespace meshmq::broker {
+
+/// The counter discards.session_ended includes the messages of those that are forgotten.
+class ExpiredSessions {
+ public:
+  static constexpr std::size_t records_max = 100;
+
+  struct Record {
+    std::string client_id;
+    std::uint32_t expiry_s = 0;
+    bool set_by_zone = false;  ///< MQTT 3 clients cannot choose their expiry
+    std::size_t zone = 0;
+    TimePoint at{};
+  };
+
+  void add(const Session& session, std::size_t zone, TimePoint now) {
+    if (records_.size() == records_max) records_.pop_front();
+    records_.push_back({shortened(session.client_id, 256), session.expiry_s,
+                        session.version != mqtt::Version::v5, zone, now});
+  }
+  const std::deque<Record>& records() const { return records_; }
+
+ private:
+  std::deque<Record> records_;
+};
 
 class SessionRegistry;
 

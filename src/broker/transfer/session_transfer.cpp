@@ -6,7 +6,11 @@
 #include <unordered_set>
 #include <utility>
 
+#include "broker/channel/passes.hpp"
+#include "broker/channel/subscribe/revoking.hpp"
 #include "broker/channel/subscribe/session_checks.hpp"
+#include "broker/contract/queues/lane_name.hpp"
+#include "broker/journal/journal_replay.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -24,6 +28,19 @@ bool pause_for_merge(World& world, Session& session, const Session& other) {
   session.pause_deliveries();
   world.journal.release_withheld(session);
   return true;
+}
+
+/// While direct messages are held back, hints go ahead of them. Skipping only some would change their order.
+bool has_received_directly(const Session& session, const JournalHint& hint) {
+  return hint.came_directly && session.arrival && !session.arrival->buffering &&
+         session.arrival->residence.covers(*hint.message);
+}
+
+/// These IDs cover a move until the session's Residence begins, also if the deduplication window overflows.
+/// After the merge of a replica they can include messages that the session has not received.
+bool has_received_in_move(const Session& session, const Outgoing& outgoing) {
+  return outgoing.message->id() != 0 && session.arrival && !session.arrival->former_owners.is_promoted() &&
+         session.arrival->received.ids().contains(outgoing.message->id());
 }
 
 }  // namespace
@@ -332,6 +349,435 @@ void SessionTransfer::add_subscriptions(Session& session, const std::vector<Save
         world_.subscriptions.subscribe(session, wanted.filter, wanted.options, token).add_route;
     filters.push_back({wanted.filter, add_route || may_lack_routes, false});
   }
+}
+
+// ---------------------------------------------------------------- arriving sessions
+
+/// A merge compares all subscriptions of both sessions, and a lane's route tells rules that the lane exists.
+bool SessionTransfer::needs_staging(std::string_view client_id, std::size_t subscriptions) const {
+  return subscriptions > world_.paced.slice_subscriptions() && !staging_.contains(client_id) &&
+         !is_lane(client_id) && world_.sessions.find(client_id) == nullptr;
+}
+
+RowNumber SessionTransfer::future_number(std::string_view client_id, const Config& zone, BacklogId backlog) {
+  if (const Session* queue = backlogs_.find(backlog, client_id); queue != nullptr && queue->journal)
+    return queue->journal->number;
+  return zone.durable_sessions && world_.journal.begun() ? world_.journal.reserve_number() : 0;
+}
+
+bool SessionTransfer::stage(std::string_view snapshot, BacklogId backlog, SubscriptionStaging::Done done) {
+  const std::string_view client_id = snapshot_client_id(snapshot);
+  if (!needs_staging(client_id, snapshot_subscription_count(snapshot)))
+    return staging_.in_progress(client_id);
+  const SessionAttributes attributes = snapshot_attributes(snapshot);
+  const RowNumber number = future_number(client_id, world_.zones.resolve(attributes.zone, 0), backlog);
+  staging_.begin(std::string(client_id), snapshot_subscriptions(snapshot), number, std::move(done));
+  return true;
+}
+
+Session& SessionTransfer::install(IncomingSession& incoming, Origin origin, Now now) {
+  if (origin == Origin::move) incoming.attributes.predecessors.add(incoming.fingerprint());
+  if (incoming.staged) {
+    SubscriptionTable::hand_over(*incoming.staged->placeholder, *incoming.session);
+    SharedGroups::hand_over(*incoming.staged->placeholder, *incoming.session);
+  }
+  Session& session = world_.sessions.adopt(std::move(incoming.session));
+  session.zone = &world_.zones.resolve(incoming.attributes.zone, incoming.zone_index);
+  session.interrupted = incoming.attributes.interrupted;
+  if (session.has_waiting()) session.queue->arrange(session.zone->queue_priorities);
+  if (session.disconnected_at == 0) {
+    session.detached_at = now.mono;
+    session.disconnected_at = now.wall;
+  }
+  session.moving = Moving::arriving;
+  life_.update_groups(session);
+  remember_waiting(session);
+  session.arrival->new_subscriptions = incoming.attributes.new_subscriptions;
+  session.arrival->offered = incoming.attributes.offered;
+  session.arrival->predecessors = incoming.attributes.predecessors;
+  if (incoming.attributes.move) session.arrival->created_after = incoming.attributes.move->created_after;
+  session.installed_at = session.subscribed_at = world_.dispatcher.recent().end();
+  // Nobody relays. Hints that other nodes have stored are delivered unless the session has them.
+  if (origin == Origin::disk) arrivals_.settle(session, now);
+  if (origin != Origin::move) return session;
+  if (session.zone->zone_name != world_.config.zone_name) world_.log.mark(marks::zone_kept);
+  const auto leaving = leaving_.find(session.client_id.str());
+  if (leaving == leaving_.end()) {
+    session.arrival->cutover = world_.dispatcher.watermarks().cut();
+    world_.log.mark(marks::cutover_by_ids);
+  } else if (const auto& earlier = leaving->second.forwarder->arrival) {
+    // The forwarding entry has been receiving the session's messages all along.
+    session.arrival->cutover = earlier->cutover;
+  }
+  return session;
+}
+
+bool SessionTransfer::routes_done(SubscribeToken token) {
+  const auto it = adopting_.find(token);
+  if (it == adopting_.end()) return expected_.routes_done(token);
+  const std::string client_id = std::move(it->second);
+  adopting_.erase(it);
+  if (Session* session = world_.sessions.find(client_id)) {
+    for (const SubscriptionRef& ref : session->subscriptions) ref.list->route_known(token);
+    arrivals_.routes_done(*session, token);
+  }
+  world_.node.sessions.adopted(client_id);
+  return true;
+}
+
+void SessionTransfer::relayed(std::string_view client_id, std::string_view bytes, Relayed how, Now now,
+                              WallMillis clock_ahead) {
+  ByteReader r(bytes);
+  Outgoing outgoing = read_outgoing(r, clock_ahead);
+  if (!outgoing.message) {
+    count_discard(world_.metrics, Discard::malformed);
+    return world_.log.error("Relayed message for '{}' is corrupt", client_id);
+  }
+  world_.dispatcher.watermarks().observe(*outgoing.message);
+  relayed(client_id, std::move(outgoing), how, now);
+}
+
+/// To the session here, or to its forwarding entry.
+bool SessionTransfer::is_known(std::string_view client_id, const Outgoing& outgoing) const {
+  const Session* session = world_.sessions.find(client_id);
+  if (session == nullptr) {
+    const auto it = leaving_.find(client_id);
+    if (it == leaving_.end()) return true;
+    session = it->second.forwarder.get();
+  }
+  return session->arrival && session->arrival->received.contains(outgoing);
+}
+
+void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now) {
+  if (how == Relayed::straggler) {
+    if (is_known(client_id, outgoing)) return;
+    stragglers_.push_back({now.mono + straggler_wait, std::string(client_id), std::move(outgoing)});
+    return;
+  }
+  Session* session = world_.sessions.find(client_id);
+  if (session == nullptr) {
+    // The session has moved on, or has ended.
+    const auto it = leaving_.find(client_id);
+    if (it == leaving_.end()) return;
+    world_.node.sessions.relay(client_id, outgoing);
+    Session& forwarder = *it->second.forwarder;
+    if (forwarder.journal && !outgoing.group && world_.dispatcher.reconsider(forwarder, outgoing))
+      keep(forwarder, std::move(outgoing));
+    return;
+  }
+  arrivals_.take_relayed(*session, std::move(outgoing), how, now);
+}
+
+void SessionTransfer::caught_up(std::string_view client_id, Now now) {
+  Session* session = world_.sessions.find(client_id);
+  if (session != nullptr && ArrivalBuffer::is_relayed_to(*session)) arrivals_.drain(*session, now);
+}
+
+void SessionTransfer::arrival_over(std::string_view client_id, Now now) {
+  Session* session = world_.sessions.find(client_id);
+  if (session == nullptr || !ArrivalBuffer::is_relayed_to(*session)) return;
+  arrivals_.drain(*session, now);
+  // Direct messages are no longer recorded from here on.
+  const auto of_others = [&](const Straggler& late) { return late.client_id != client_id; };
+  const auto own = std::stable_partition(stragglers_.begin(), stragglers_.end(), of_others);
+  for (auto it = own; it != stragglers_.end(); ++it)
+    relayed(client_id, std::move(it->outgoing), Relayed::in_order, now);
+  stragglers_.erase(own, stragglers_.end());
+  session->arrival->relaying = false;
+  if (session->journal && !merger_.is_merging(client_id)) session->arrival->received.end_relaying();
+  if (!session->arrival->remember) arrivals_.settle(*session, now);
+}
+
+void SessionTransfer::tick(Now now) {
+  while (!stragglers_.empty() && stragglers_.front().due <= now.mono) {
+    Straggler late = std::move(stragglers_.front());
+    stragglers_.pop_front();
+    if (is_known(late.client_id, late.outgoing)) continue;
+    const Session* session = world_.sessions.find(late.client_id);
+    const bool overtakes = session != nullptr && ArrivalBuffer::awaits_hints(*session);
+    relayed(late.client_id, std::move(late.outgoing), overtakes ? Relayed::straggler : Relayed::in_order,
+            now);
+  }
+  arrivals_.tick(now);
+  expected_.tick(now);
+  world_.dispatcher.watermarks().tick(now.mono, world_.config.message_lateness_max,
+                                      world_.journal.dedup_ids_expire());
+}
+
+bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now) {
+  if (session.moving == Moving::expected) expected_.collect(session, outgoing);
+  if (session.moving == Moving::expected || session.moving == Moving::ending) return true;
+  if (arrivals_.skips(session, *outgoing.message)) return true;
+  if (session.moving == Moving::leaving) {
+    relay_and_keep(session, outgoing);
+    return true;
+  }
+  return arrivals_.take_direct(session, outgoing, now);
+}
+
+// ---------------------------------------------------------------- paged backlogs
+
+std::size_t SessionTransfer::move_bytes(std::string_view client_id) {
+  constexpr std::size_t row_bytes = 32;
+  Session* session = world_.sessions.find(client_id);
+  if (session == nullptr || session->expiry_s == 0) return 0;
+  std::size_t bytes =
+      session->subscription_count() * row_bytes + (session->queue ? session->queue->bytes() : 0);
+  if (session->retained_backlog) bytes += session->retained_backlog->size() * row_bytes;
+  if (session->journal && session->journal->dedup_window)
+    bytes += session->journal->dedup_window->size() * sizeof(DedupId);
+  for (const InflightEntry* entry : session->inflight.in_order()) {
+    if (entry->outgoing.message) bytes += MessageQueue::bytes_of(*entry->outgoing.message);
+  }
+  return bytes;
+}
+
+bool SessionTransfer::load_queue(std::string_view client_id) {
+  Session* session = world_.sessions.find(client_id);
+  return session == nullptr || world_.journal.load_all(*session);
+}
+
+bool SessionTransfer::load_for_merge(std::string_view client_id, BacklogId backlog, bool newer) {
+  const Session* local = world_.sessions.find(client_id);
+  if (local == nullptr) return true;
+  // A stream recognizes its own records without loading them.
+  if (is_stream_lane(client_id) && local->journal) return true;
+  Session* staged = backlogs_.find(backlog, client_id);
+  const bool staged_is_ready = staged == nullptr || merger_.merges_in_pages(*local, backlog, newer) ||
+                               world_.journal.load_all(*staged);
+  return load_queue(client_id) && staged_is_ready;
+}
+
+bool SessionTransfer::begin_stream(std::string_view client_id, Departure departure, Now now,
+                                   std::size_t page_bytes) {
+  Session* session = world_.sessions.find(client_id);
+  if (session == nullptr || !session->journal || session->expiry_s == 0) return false;
+  if (session->journal->stream) return true;
+  if (!backlogs_.is_long(*session, page_bytes)) return false;
+  if (session->online) {
+    closing_.close(*world_.channels.find(session->conn), CloseReason::taken_over,
+                   mqtt::ReasonCode::session_taken_over, now);
+  }
+  // [MQTT-3.1.3-9] The client is back before the delay was over.
+  if (departure == Departure::to_client) life_.drop_will(*session);
+  world_.journal.begin_stream(*session);
+  return true;
+}
+
+BacklogTransfer::Step SessionTransfer::next_page(std::string_view client_id, std::string& page,
+                                                 std::size_t page_bytes) {
+  Session* session = world_.sessions.find(client_id);
+  return session == nullptr ? BacklogTransfer::Step::complete
+                            : backlogs_.next_page(*session, page, page_bytes);
+}
+
+void SessionTransfer::cancel_stream(std::string_view client_id) {
+  Session* session = world_.sessions.find(client_id);
+  if (session != nullptr && session->journal && session->journal->stream) world_.journal.unpin(*session);
+}
+
+void SessionTransfer::page_in(const QueuePage& page, Now now) {
+  const SessionJournal::PageResult result = world_.journal.page_in(page, now);
+  count_discard(world_.metrics, Discard::unreadable, result.lost);
+  if (Session* session = result.session) {
+    session->dropped_count += result.lost;
+    if (result.lost != 0)
+      world_.log.error("{} queued messages of client '{}' are missing from the disk", result.lost,
+                       page.client_id);
+    world_.sessions.note_fed(*session);
+    if (session->online) authorize_queue(world_, *session, now);
+    session->online ? world_.delivery.pump(*session, now) : world_.journal.page_out(*session);
+  }
+  for (const Outgoing& outgoing : result.redispatch)
+    world_.node.router.redispatch(outgoing.message, outgoing.group->text());
+}
+
+// ---------------------------------------------------------------- restarts
+
+std::vector<SessionSnapshot> SessionTransfer::snapshot_for_shutdown(std::size_t count, Now now) {
+  if (!to_snapshot_) {
+    arrivals_.release_all_held(now);
+    to_snapshot_.emplace();
+    for (const Session* session : world_.sessions.sorted()) {
+      if (session->expiry_s != 0) to_snapshot_->push_back(session->client_id.str());
+    }
+    std::reverse(to_snapshot_->begin(), to_snapshot_->end());
+  }
+  std::vector<SessionSnapshot> result;
+  while (!to_snapshot_->empty() && result.size() < count) {
+    const std::string client_id = std::move(to_snapshot_->back());
+    to_snapshot_->pop_back();
+    arrival_over(client_id, now);  // the former owner is unreachable by now
+    Session& session = *world_.sessions.find(client_id);
+    life_.drop_delegated_will(session);
+    if (session.journal) {
+      complete_journal(session);
+      continue;
+    }
+    std::string snapshot = offline_snapshot(session, nullptr, now);
+    // The only zone needs no name, and without attributes version 0.1 can still read the snapshot.
+    if (!world_.config.more_zones.empty() || world_.zones.index_of(*session.zone) != 0 ||
+        !session.mountpoint().empty() || session.has_access_state())
+      snapshot = with_attributes(snapshot, session);
+    result.push_back({client_id, std::move(snapshot)});
+  }
+  return result;
+}
+
+/// Counters and unsent retained messages are written at a clean stop only.
+void SessionTransfer::complete_journal(Session& session) {
+  if (session.enqueued_count != 0 || session.dropped_count != 0) world_.journal.change_head(session);
+  if (session.journal->stream) world_.journal.unpin(session);
+  while (session.retained_backlog && session.retained_backlog->next() != nullptr) {
+    Outgoing outgoing = session.retained_backlog->pop_front();
+    world_.journal.queue(session, outgoing);
+  }
+}
+
+Result<void> SessionTransfer::restore(std::string_view snapshot, Duration grace, Now now) {
+  auto incoming = decode(snapshot, now);
+  if (!incoming) return tl::unexpected<Error>(incoming.error());
+  if (world_.sessions.find(incoming->session->client_id) != nullptr)
+    return fail(Errc::already_exists, "the session already exists");
+  Session& session = install(*incoming, Origin::disk, now);
+  resume_timers(session, grace, now);
+  subscribe_all(session, *incoming);
+  return {};
+}
+
+IncomingSession SessionTransfer::decode(ReplayedSession& replayed) {
+  IncomingSession incoming{std::move(replayed.session), {}, replayed.attributes, replayed.state->zone};
+  apply_attributes(incoming.attributes, *incoming.session);
+  for (auto& [filter, options] : replayed.subscriptions)
+    incoming.subscriptions.push_back({std::move(filter), SubscriptionOptions::unpacked(options)});
+  return incoming;
+}
+
+void SessionTransfer::restore(std::span<ReplayedSession> sessions, Duration grace, Now now) {
+  const SubscribeToken token = world_.next_subscribe_token();
+  std::vector<SubscribeFilter> filters;
+  for (ReplayedSession& replayed : sessions) {
+    IncomingSession incoming = decode(replayed);
+    Session& session = install(incoming, Origin::disk, now);
+    resume_timers(session, grace, now);
+    add_subscriptions(session, incoming.subscriptions, token, filters);
+    for (const SubscriptionRef& ref : session.subscriptions) ref.list->route_known(token);
+    session.arrival->residence.begin();
+    if (grace > Duration(0)) session.inflight.diverge(world_.random.next());
+    if (incoming.attributes.packet_ids_uncertain) replayed.state->qos2_ids = std::make_unique<Qos2Ids>();
+    world_.journal.reopen(session, std::move(replayed.state), replayed.dedup_ids);
+    // A head of version 0.1 gets the zone's name before the numbers can shift.
+    if (replayed.head_changed || incoming.attributes.zone.name != session.zone->zone_name)
+      world_.journal.change_head(session);
+  }
+  if (!filters.empty()) world_.node.router.subscribe(token, std::move(filters));
+}
+
+void SessionTransfer::begin_journal(RowNumber first) {
+  world_.journal.begin(first, world_.config.worker_count);
+  for (const Session* session : world_.sessions.sorted())
+    life_.update_journal(*world_.sessions.find(session->client_id));
+}
+
+void SessionTransfer::resume_timers(Session& session, Duration grace, Now now) {
+  const auto age = std::chrono::ceil<std::chrono::seconds>(now.mono + grace - session.detached_at).count();
+  const auto not_before = static_cast<std::uint32_t>(std::min<std::int64_t>(age, expiry_never - 1));
+  if (grace > Duration(0)) session.expiry_s = std::max(session.expiry_s, not_before);
+  if (grace > Duration(0) && session.will)
+    session.will->delay_s = std::max(session.will->delay_s, not_before);
+  life_.leave_will(session);
+  world_.sessions.schedule(session);
+}
+
+// ---------------------------------------------------------------- failover
+
+bool SessionTransfer::stage(const std::shared_ptr<const ReplayedSession>& replayed, BacklogId backlog,
+                            SubscriptionStaging::Done done) {
+  const std::string_view client_id = replayed->session->client_id;
+  if (!needs_staging(client_id, replayed->subscriptions.size())) return staging_.in_progress(client_id);
+  auto read = [replayed, next = std::size_t{0}](Budget& budget,
+                                                const Cursor<SavedSubscription>::Visit& visit) mutable {
+    for (; next < replayed->subscriptions.size() && !budget.exhausted(); budget.spend(1)) {
+      const auto& [filter, options] = replayed->subscriptions[next++];
+      visit({filter, SubscriptionOptions::unpacked(options)});
+    }
+    return next == replayed->subscriptions.size();
+  };
+  const Config& zone = world_.zones.resolve(replayed->attributes.zone, replayed->state->zone);
+  staging_.begin(std::string(client_id), {std::move(read)}, future_number(client_id, zone, backlog),
+                 std::move(done));
+  return true;
+}
+
+void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now now, BacklogId backlog) {
+  replayed.session->inflight.diverge(world_.random.next());
+  replayed.attributes.packet_ids_uncertain = true;
+  auto staged = staging_.take(replayed.session->client_id);
+  if (staged)
+    std::erase_if(replayed.subscriptions, [](const auto& one) { return !topic::is_exclusive(one.first); });
+  IncomingSession incoming = decode(replayed);
+  incoming.staged = std::move(staged);
+  // No forwarding entry catches what was accepted earlier.
+  arrivals_.drop_cutover(arrive(std::move(incoming), Origin::replica, newer, backlog, now));
+}
+
+void SessionTransfer::follow(const JournalHint& hint, Now now, HintNumber number) {
+  world_.dispatcher.watermarks().observe(*hint.message);
+  const bool for_this_node = hint.node == world_.config.node_name;
+  world_.dispatcher.for_each_copy(hint.message, [&](Session& session, Outgoing outgoing) {
+    // A record has one lane, wherever that is now.
+    const bool resides =
+        hint.for_residents && ((for_this_node && session.journal) || session.kind == SessionKind::lane);
+    const bool meant = resides || (session.arrival && session.arrival->former_owners.was_at(hint.node));
+    const bool was_received = !resides && has_received_directly(session, hint);
+    if (was_received || (session.arrival && session.arrival->offered.contains(number))) {
+      world_.log.mark(was_received ? marks::hint_skipped_as_received : marks::hint_skipped_by_number);
+      world_.journal.wait_for_original_commit();
+    } else if (meant) {
+      if (!resides) world_.log.mark(marks::hint_follows_session);
+      take_hint(session, std::move(outgoing), now);
+    }
+    if (number.outbox == 0) return;
+    // The other sessions of the hint's own node have received it on the link, and must not take it after a
+    // move.
+    if ((meant || for_this_node) && session.journal && session.moving != Moving::leaving) {
+      if (!meant) world_.log.mark(marks::resident_skips_replay);
+      arrivals_.note_offered(session, number, now);
+    } else if (session.arrival) {
+      session.arrival->offered.interrupt(number.outbox);
+    }
+  });
+}
+
+void SessionTransfer::take_hint(Session& session, Outgoing outgoing, Now now) {
+  const mqtt::Message& message = *outgoing.message;
+  if (outgoing.qos == mqtt::QoS::at_most_once) return;
+  if (const CutPtr created = session.creation_cut(); created && created->covers(message)) return;
+  if (arrivals_.predates_subscriptions(session, message)) return;
+  if (session.arrival && session.arrival->received.ids().contains(downgraded_id(message))) return;
+  if (outgoing.combined == Combined::all) outgoing.combined = Combined::without_qos0;
+  if (session.moving == Moving::leaving) {
+    relay_and_keep(session, outgoing);
+  } else if (has_received_in_move(session, outgoing)) {
+    world_.journal.wait_for_original_commit();
+  } else if (session.journal) {
+    arrivals_.take_hint(session, std::move(outgoing), now);
+  }
+}
+
+Jobs::Step SessionTransfer::discard_restored(RowNumber first_row) {
+  return changing_session_pass(world_.sessions, [this, first_row](Session& session, Now now) {
+    if (!session.journal || session.journal->number >= first_row) return;
+    if (session.attached_here && first_row != all_rows) return;
+    life_.drop_will(session);
+    // Shared groups get back only what the replica lacks.
+    for (InflightEntry* entry : session.inflight.in_order()) entry->outgoing.group = {};
+    if (session.queue)
+      (void)session.queue->take_if(
+          [&](const Outgoing& outgoing) { return outgoing.group && outgoing.row < first_row; });
+    world_.journal.abandon_paged(session, first_row);
+    life_.end(session, SessionEnd::failed_over, now);
+  });
 }
 
 }  // namespace meshmq::broker

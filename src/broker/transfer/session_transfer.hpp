@@ -88,7 +88,7 @@ class SessionTransfer final : public Diversion {
   ArrivalBuffer& arrivals() { return arrivals_; }
   ExpectedSessions& expected() { return expected_; }
 
-  // --- disk: session_restart.cpp
+  // --- disk
   /// Up to `count` more persistent in-memory sessions, by client id; none: that was all. Durable ones write
   /// their last changes. From the first call on, the worker must be frozen.
   std::vector<SessionSnapshot> snapshot_for_shutdown(std::size_t count, Now now);
@@ -102,7 +102,7 @@ class SessionTransfer final : public Diversion {
   /// While on, restored sessions collect their messages in HeldMessages.
   void hold_for_restored(bool on, Now now) { arrivals_.hold_for_restored(on, now); }
 
-  // --- failover: session_failover.cpp
+  // --- failover
   /// As import(), for a session from a replica.
   void promote_replica(ReplayedSession& replayed, bool newer, Now now, BacklogId backlog = 0);
   /// Delivers a hint for a node to the durable sessions that have left that node.
@@ -114,7 +114,7 @@ class SessionTransfer final : public Diversion {
   /// the connection, and returns false until the record is erased, for a second at most.
   bool cancel_inbound_qos2(std::string_view client_id, Now now);
 
-  // --- paged queues: session_paging.cpp
+  // --- paged queues
   /// About what a move of the session would send.
   std::size_t move_bytes(std::string_view client_id);
   /// Loads the whole queue for a snapshot. False: call again after page_in().

@@ -12,12 +12,35 @@
 #include "base/time.hpp"
 #include "cluster/discovery/discovery_sources.hpp"
 #include "config/contract/access_options.hpp"
-#include "config/contract/hook_options.hpp"
+#include "exhook/settings.hpp"
 #include "node/contract/config.hpp"
 #include "rule/contract/definitions.hpp"
 #include "tls/options.hpp"
 
 namespace meshmq::config {
+
+/// The keys exhook.*
+struct HookServer : exhook::ServerSettings {
+  bool enable = true;
+  std::int64_t order = 0;
+  // --- ssl.*
+  std::string cacertfile{};
+  std::string certfile{};
+  std::string keyfile{};
+  std::string verify{};
+  std::string server_name{};
+  // --- socket_options.*
+  bool keepalive = true;
+  bool nodelay = true;
+  int recbuf = 0;  ///< 0: the system's default
+  int sndbuf = 0;
+};
+
+struct Hooks {
+  HookServer defaults;
+  std::int64_t priority = 0;
+  std::vector<HookServer> servers;  ///< the enabled ones, in the order in which they are called
+};
 
 /// What WebSocket listeners have besides.
 struct WebSocket {

@@ -169,7 +169,7 @@ class ConnectionTable final : public broker::Output {
   void take_backlog(std::size_t count);
   void set_deadline(Connection& c, Duration from_now);
 
-  // --- bytes (connection_io.cpp)
+  // --- bytes
   void wait_readable(Connection& c);
   void wait_writable(Connection& c);
   void watch(Connection& c);
@@ -192,7 +192,7 @@ class ConnectionTable final : public broker::Output {
   void drop_output(Connection& c);
   void write_all_dirty();
 
-  // --- small reads and writes of many connections (connection_batches.cpp)
+  // --- small reads and writes of many connections
   void read_soon(Connection& c);
   void take_read(Connection& c, const SocketCall& read);
   void write_together(std::span<Connection* const> connections);

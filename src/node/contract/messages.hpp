@@ -17,6 +17,7 @@
 #include "broker/contract/messages/publish_refusal.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/ports/admission.hpp"
+#include "broker/contract/ports/claim_failure.hpp"
 #include "broker/contract/ports/running_processes.hpp"
 #include "broker/contract/settings/flapping.hpp"
 #include "broker/contract/settings/memory_use.hpp"
@@ -27,13 +28,58 @@
 #include "cluster/routing/slot.hpp"
 #include "mqtt/message.hpp"
 #include "node/contract/access_messages.hpp"
-#include "node/contract/binding_messages.hpp"
 #include "node/contract/fwd.hpp"
 #include "node/contract/journal_messages.hpp"
-#include "node/contract/preparation_messages.hpp"
 #include "node/contract/queries.hpp"
 
 namespace meshmq::node {
+
+/// `node` is about to request the session.
+struct DescribeSession {
+  std::string client_id;
+  std::string node;
+  std::uint64_t request = 0;
+};
+struct SessionDescribed {
+  std::string node;
+  std::uint64_t request = 0;
+  std::string subscriptions;  ///< broker::ExpectedSessions::describe()
+};
+struct ExpectSession {
+  std::string client_id;
+  std::uint64_t request = 0;
+  std::string subscriptions;
+};
+/// All nodes know the routes of its subscriptions.
+struct SessionExpected {
+  std::uint64_t request = 0;
+};
+
+/// How a node's session relates to a connecting user. The numbers appear on the wire.
+enum class Binding : std::uint8_t {
+  no_session = 0,
+  same_user = 1,
+  other_user = 2,
+  unsettled = 3,  ///< the session is still being installed
+};
+
+struct CheckBinding {
+  std::string client_id;
+  std::string username;
+  std::string node;  ///< that asks; empty: this one
+  std::uint64_t request = 0;
+};
+struct BindingChecked {
+  std::string client_id;
+  std::string node;
+  std::uint64_t request = 0;
+  Binding binding = Binding::unsettled;  ///< also if the worker has no such session
+  std::string username{};                ///< of the session
+};
+struct ClaimRefused {
+  std::uint64_t token = 0;
+  broker::ClaimFailure why{};
+};
 
 struct IntegrationCommand;
 struct IntegrationReport;

@@ -152,7 +152,7 @@ class SessionReplication final : public ControlPart {
   std::vector<std::uint64_t> duplicate_ids() const;
   void watch_replicas(Now now);
 
-  // --- session_placement.cpp
+  // --- where durable sessions are
   SessionPlacement placement(Now now);
   bool has_returned_intact(const std::string& node, const LogPosition& start) const;
   void locate_running(const std::string& node, SessionPlacement& found, Now now);

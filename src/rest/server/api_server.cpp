@@ -7,13 +7,14 @@
 
 #include "admin/commands/command_table.hpp"
 #include "admin/context/accounts.hpp"
+#include "admin/context/effect.hpp"
 #include "admin/context/listing.hpp"
 #include "admin/context/when_committed.hpp"
 #include "admin/operations/administrators.hpp"
+#include "base/json.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/call_audit.hpp"
-#include "rest/server/effect_header.hpp"
 #include "rest/server/redaction.hpp"
 #include "rest/server/v5_request.hpp"
 #include "sasl/same_secret.hpp"
@@ -21,6 +22,30 @@
 namespace meshmq::rest {
 
 namespace {
+
+/// By default, nginx accepts 4 KB for all headers of a response.
+constexpr std::size_t effect_header_bytes_max = 2560;
+
+std::string ascii_json_list(const std::vector<std::string>& lines) {
+  const Json list = Json::strings(lines);
+  std::string text;
+  for (const char c : list.text()) {
+    const auto byte = static_cast<unsigned char>(c);
+    text += byte >= 0x7F || c == '%' ? fmt::format("%{:02X}", byte) : std::string(1, c);
+  }
+  return text;
+}
+
+/// `MeshMQ-Warnings` is a JSON array of strings, in which `%` and bytes outside ASCII are percent-encoded.
+void add_effect_header(http::Response& response, const admin::Effect& effect) {
+  std::vector<std::string> lines = effect.warnings();
+  if (lines.empty()) return;
+  for (std::size_t count = lines.size(); ascii_json_list(lines).size() > effect_header_bytes_max; --count) {
+    lines.resize(count);
+    lines.back() = "further warnings are in the node's log";
+  }
+  response.headers.emplace_back("MeshMQ-Warnings", ascii_json_list(lines));
+}
 
 http::Response plain(unsigned status, std::string body) {
   return {.status = status, .content_type = "text/plain", .body = std::move(body)};

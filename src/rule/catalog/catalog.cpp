@@ -20,12 +20,40 @@
 #include "rule/catalog/action_types.hpp"
 #include "rule/catalog/corrections.hpp"
 #include "rule/catalog/params.hpp"
-#include "rule/catalog/read_columns.hpp"
 #include "rule/sql/statement.hpp"
 
 namespace meshmq::rule {
 
 namespace {
+
+struct ColumnReaders {
+  std::set<std::string> names{};
+  bool all = false;
+
+  void add(std::span<const Template::Segment> segments) {
+    for (const Template::Segment& one : segments) {
+      if (!one.path.empty()) names.insert(one.path[0]);
+      all = all || (one.placeholder && one.path.empty());
+    }
+  }
+
+  void add(const CompiledAction& action) {
+    all = all || !action.fallbacks.empty() || action.kind == CompiledAction::Kind::console;
+    if (action.republish) add(action.republish->segments());
+    if (action.ordering_key) add(action.ordering_key->segments());
+    if (action.kind != CompiledAction::Kind::sink) return;
+    all = all || action.values->needs_all() || !action.format->reads_only_placeholders();
+    add(action.values->placeholders());
+  }
+};
+
+/// Nothing: they may read all.
+std::optional<std::vector<std::string>> columns_read_by(const std::vector<CompiledAction>& actions) {
+  ColumnReaders readers;
+  for (const CompiledAction& action : actions) readers.add(action);
+  if (readers.all) return std::nullopt;
+  return std::vector(readers.names.begin(), readers.names.end());
+}
 
 constexpr std::size_t definition_id_bytes_max = 255;
 constexpr std::size_t definition_bytes_max = 1 << 20;

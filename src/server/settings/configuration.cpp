@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <utility>
 
@@ -17,6 +18,7 @@
 #include "broker/acl/client_acl.hpp"
 #include "config/source/source.hpp"
 #include "net/tls/dist_tls.hpp"
+#include "rule/sql/statement.hpp"
 #include "sasl/digest.hpp"
 #include "server/hooks/hook_targets.hpp"
 #include "server/settings/acl_source.hpp"
@@ -24,10 +26,30 @@
 #include "server/settings/cgroup.hpp"
 #include "server/settings/component_settings.hpp"
 #include "server/settings/listener_setup.hpp"
-#include "server/settings/locked_kv_store.hpp"
 #include "server/sso/oidc_settings.hpp"
 
 namespace meshmq::server {
+
+/// The store of the rules' kv_store functions, which all workers of a node share.
+class LockedKvStore final : public rule::KvStore {
+ public:
+  json::Value get(std::string_view key) const override {
+    const std::lock_guard lock(mutex_);
+    return KvStore::get(key);
+  }
+  bool put(std::string_view key, const json::Value& value, std::size_t bytes) override {
+    const std::lock_guard lock(mutex_);
+    return KvStore::put(key, value, bytes);
+  }
+  void erase(std::string_view key) override {
+    const std::lock_guard lock(mutex_);
+    KvStore::erase(key);
+  }
+
+ private:
+  /// One operation of the base class may call another.
+  mutable std::recursive_mutex mutex_;
+};
 
 namespace {
 

@@ -6,10 +6,13 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <utility>
 #include <vector>
 
 #include "admin/commands/command_table.hpp"
+#include "admin/context/context.hpp"
 #include "admin/monitor/metrics.hpp"
 #include "admin/monitor/os_monitor.hpp"
 #include "admin/monitor/sys_topics.hpp"
@@ -62,10 +65,38 @@
 #include "server/system/system_load.hpp"
 #include "server/system/unpredictable.hpp"
 #include "server/wiring/sink_wiring.hpp"
-#include "server/wiring/status_line.hpp"
-#include "server/wiring/worker_totals.hpp"
 
 namespace meshmq::server {
+
+namespace {
+
+// Figures of all worker threads, which any thread may read.
+std::vector<std::uint64_t> turns_of(const std::vector<net::WorkerThread*>& workers) {
+  std::vector<std::uint64_t> result;
+  result.reserve(workers.size());
+  for (const net::WorkerThread* worker : workers) result.push_back(worker->stats().turns);
+  return result;
+}
+
+std::size_t connections_of(const std::vector<net::WorkerThread*>& workers) {
+  std::size_t sum = 0;
+  for (const net::WorkerThread* worker : workers) sum += worker->stats().connections;
+  return sum;
+}
+
+// What `systemctl status` shows of a node.
+std::string status_line(const admin::Context& context, std::size_t connections) {
+  if (const std::string damage = context.control.alarms().message(node::store_damaged_alarm); !damage.empty())
+    return fmt::format("{} refuses all clients: {}", context.name, damage);
+  if (const std::string why = context.not_ready_reason(); !why.empty())
+    return fmt::format("{} is not ready: {}", context.name, why);
+  const node::ClusterStatus status = context.control.status();
+  return fmt::format("{} is accepting clients, {} connected; {} of {} nodes running", context.name,
+                     connections, status.running_nodes.size(),
+                     status.running_nodes.size() + status.stopped_nodes.size());
+}
+
+}  // namespace
 
 namespace asio = boost::asio;
 using boost::system::error_code;

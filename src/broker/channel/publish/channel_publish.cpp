@@ -2,15 +2,22 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 #include "base/hash.hpp"
+#include "broker/channel/passes.hpp"
 #include "broker/channel/publish/command_rights.hpp"
 #include "broker/channel/publish/hooking.hpp"
 #include "broker/channel/publish/publishing.hpp"
 #include "broker/channel/refusal_reasons.hpp"
 #include "broker/contract/messages/publisher_attributes.hpp"
+#include "broker/contract/ports/running_processes.hpp"
+#include "broker/contract/queues/lane_name.hpp"
+#include "broker/session/older_nodes.hpp"
 #include "mqtt/payload_format.hpp"
 #include "mqtt/property_text.hpp"
+#include "topic/delayed_topic.hpp"
+#include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
 
@@ -47,6 +54,43 @@ bool is_other_message(const Session& session, const mqtt::Publish& packet) {
   const bool had_duplicate = arrival != nullptr && (arrival->former_owners.is_promoted() ||
                                                     arrival->received.has_merged_subscriptions());
   return known != fingerprint_of(packet) || (!packet.dup && had_duplicate);
+}
+
+/// Of the records that wait in memory for their lanes to exist.
+constexpr std::size_t held_bytes_max = 32 * 1024 * 1024;
+
+mqtt::Event publish_event(const mqtt::Message& message, const mqtt::EventClient& publisher) {
+  return {.client = publisher, .message = &message, .qos = message.qos()};
+}
+
+void add_result(RouteResult& sum, const RouteResult& one) {
+  sum.settled = sum.settled && one.settled;
+  sum.congested = sum.congested || one.congested;
+  if (sum.bottleneck == 0) sum.bottleneck = one.bottleneck;
+}
+
+/// A queue without limits never counts as behind, but a slow client can fill the disk with it.
+bool has_stored_backlog(const Session& session) {
+  constexpr std::size_t burst_bytes = 1024 * 1024;
+  if (!session.journal || !session.has_waiting()) return false;
+  // A stream is trimmed instead.
+  if (is_stream_lane(session.client_id)) return false;
+  return !session.online || session.queue->is_behind() || session.queue->bytes() > burst_bytes;
+}
+
+void add_long_queue(LongQueues& found, const Session& session, std::size_t bytes_min) {
+  if (!has_stored_backlog(session)) return;
+  found.longest_bytes = std::max(found.longest_bytes, session.queue->bytes());
+  if (session.queue->bytes() < bytes_min) return;
+  ++found.count;
+  found.name(session.queue->bytes(), session.client_id.str());
+  for (const SubscriptionRef& ref : session.subscriptions)
+    found.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
+  if (!session.shared) return;
+  for (const SharedRef& ref : *session.shared) {
+    if (const auto group = topic::parse_shared(ref.group->name->text()))
+      found.filters.emplace_back(group->filter);
+  }
 }
 
 }  // namespace
@@ -476,6 +520,364 @@ void Publishing::count_received(Session& session, QoS qos) {
   if (qos == QoS::at_most_once) ++metrics.messages_qos0_received;
   if (qos == QoS::at_least_once) ++metrics.messages_qos1_received;
   if (qos == QoS::exactly_once) ++metrics.messages_qos2_received;
+}
+
+// ---------------------------------------------------------------- QoS 2 records
+// QoS 2 PUBLISH from a durable session. The packet id and message are on disk before the message is routed.
+// After a crash it is routed again with the same id, by which receivers detect the duplicate.
+
+void Publishing::begin_inbound_qos2(Channel& channel, mqtt::PacketId packet_id,
+                                    InboundQos2Record qos2_record) {
+  const PublishToken token = tokens_.next();
+  acknowledge(channel, {packet_id, mqtt::PacketType::pubrec, mqtt::ReasonCode::success, false});
+  if (world_.journal.stuck() && channel.version == mqtt::Version::v5) return overdue(token);
+  tokens_.set_aside(token);
+  const RowNumber row = world_.journal.write(RowKind::qos2_record, qos2_record_value(qos2_record));
+  qos2_record.row = row;
+  world_.journal.change_window(*channel.session, Urgency::urgent);
+  channel.session->journal->qos2_records.push_back(row);
+  unrouted_[row] = {std::move(qos2_record), token, channel.conn, packet_id};
+  world_.journal.wait([this, row](Now now) { qos2_record_written(row, now); });
+}
+
+void Publishing::cancel_inbound_qos2(Session& session) {
+  for (const RowNumber row : std::exchange(session.journal->qos2_records, {})) {
+    const auto cancelled = unrouted_.extract(row);
+    session.awaiting_rel.erase(cancelled.mapped().packet_id);
+    (void)tokens_.take(cancelled.mapped().token);
+    world_.journal.cancel_qos2_record(session, row);
+  }
+}
+
+void Publishing::qos2_record_written(RowNumber row, Now now) {
+  const auto found = unrouted_.extract(row);
+  if (!found) return;
+  const UnroutedQos2& written = found.mapped();
+  Channel& channel = *world_.channels.find(written.conn);
+  std::erase(channel.session->journal->qos2_records, row);
+  const RouteResult result = route_inbound_qos2(written.qos2_record, written.token, false, now);
+  if (!result.matched)
+    channel.acks.find(tokens_.find(written.token)->number)->reason =
+        mqtt::ReasonCode::no_matching_subscribers;
+  pause_if_congested(channel, result);
+  if (result.settled) settled(written.token);
+  resume_reading(channel);
+}
+
+void Publishing::inherit_inbound_qos2(const InboundQos2Record& qos2_record) {
+  RowNumber& row = inherited_[qos2_record.message->id()];
+  if (row == 0) row = world_.journal.write(RowKind::qos2_record, qos2_record_value(qos2_record));
+}
+
+void Publishing::resume_inbound_qos2(InboundQos2Record qos2_record, Now now) {
+  if (qos2_record.row == 0) {
+    inherit_inbound_qos2(qos2_record);
+    qos2_record.row = inherited_.extract(qos2_record.message->id()).mapped();
+  }
+  const PublishToken token = tokens_.next();
+  tokens_.add({});
+  if (route_inbound_qos2(qos2_record, token, true, now).settled) settled(token);
+}
+
+RouteResult Publishing::route_inbound_qos2(const InboundQos2Record& qos2_record, PublishToken token,
+                                           bool resumed, Now now) {
+  unsettled_[token] = qos2_record;
+  mqtt::MessageParts parts = older_nodes_.for_late_routing(*qos2_record.message, now);
+  // It is stored now, after the retained messages that have overtaken it.
+  if (parts.retain) parts.created_at = now.wall;
+  parts.sequenced = !resumed;
+  const mqtt::MessagePtr message = mqtt::Message::make(parts);
+  return enter(message, qos2_record.due, token, {world_.sessions.find(message->publisher())}, now);
+}
+
+void Publishing::end_inbound_qos2(PublishToken token, Session* publisher) {
+  const auto ended = unsettled_.extract(token);
+  if (!ended) return;
+  world_.journal.erase(RowKind::qos2_record, ended.mapped().row);
+  // A retained message that has had its PUBREC must not be routed again and overwrite a newer one.
+  if (publisher != nullptr && ended.mapped().message->retain())
+    world_.journal.change_window(*publisher, Urgency::awaited);
+}
+
+// ---------------------------------------------------------------- messages without a connection
+// Messages that do not arrive in a PUBLISH: from the API and Erlang calls, wills, and delayed messages.
+
+/// In a cluster, a will's id names the process that had its connection: see RunningProcesses.
+void Publishing::identify(mqtt::MessageParts& parts, Origin origin) {
+  const std::uint64_t id = world_.next_message_id();
+  if (parts.will == mqtt::WillKind::presumed && (origin == Origin::will || origin == Origin::delayed)) {
+    parts.id = (parts.id & process_tag_mask) | (id & ~process_tag_mask);
+    return;
+  }
+  const std::uint64_t process = world_.delivery.running().self;
+  parts.will = origin == Origin::will ? mqtt::WillKind::observed : mqtt::WillKind::none;
+  parts.sequenced = origin != Origin::will || process == 0;
+  parts.id =
+      parts.sequenced ? id : process | (++wills_published_ * world_.config.worker_count + world_.self.value);
+}
+
+void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now) {
+  if (hooking_ == nullptr || !hooking_->holds(parts, origin, done, now))
+    submit_now(parts, origin, std::move(done), {}, nullptr, now);
+}
+
+void Publishing::submit_now(mqtt::MessageParts parts, Origin origin, Completion done, KeptId kept,
+                            const FormerClient* former, Now now) {
+  const bool deferred = origin == Origin::will || origin == Origin::delayed;
+  const topic::Attributes attributes = deferred ? take_publisher_attributes(parts) : topic::Attributes();
+  PublishTarget target{parts.topic};
+  if (!checks_.take_delay(target, now)) {
+    world_.log.info("message of client '{}' dropped: '{}' is not a valid delayed topic, or is reserved",
+                    parts.publisher, parts.topic);
+    if (!has_caller(origin)) discard(Discard::invalid_topic);
+    return done(PublishRefusal::invalid_delay);
+  }
+  const bool acknowledged = parts.qos != mqtt::QoS::at_most_once;
+  // A will cannot be sent again, and there is only one for each connection.
+  if (acknowledged && origin != Origin::will) {
+    const PublishRefusal why = storage_refusal(target, parts, nullptr, origin == Origin::delayed);
+    if (why != PublishRefusal::none) {
+      count_store_refusal(why);
+      return done(why);
+    }
+  }
+  parts.topic = target.topic;
+  // Also a delayed message that a crash publishes again gets a new id. Under its old one a node would take it
+  // for a duplicate, although a session that has moved there since may lack it.
+  identify(parts, origin);
+  if (kept.id != 0) {
+    parts.id = kept.id;
+    parts.sequenced = kept.sequenced;
+  }
+  const mqtt::MessagePtr message = mqtt::Message::make(parts);
+  if (origin == Origin::delayed && world_.delivery.running().refute(*message)) {
+    discard(Discard::refuted_will);
+    return done(PublishRefusal::none);
+  }
+  const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
+  const Session* publisher = origin == Origin::will ? world_.sessions.find(parts.publisher) : nullptr;
+  if (enter(message, target.due, token, {.publisher = publisher, .attributes = &attributes, .former = former},
+            now)
+          .settled)
+    return done(PublishRefusal::none);
+  if (origin == Origin::api) world_.log.mark(marks::api_awaits_commit);
+  if (origin == Origin::delayed) world_.log.mark(marks::delayed_awaits_commit);
+  tokens_.add({});
+  submitted_.emplace(token, Submitted{origin, std::move(done)});
+  if (origin == Origin::will) record_until_settled({0, message, target.due}, token);
+}
+
+/// The will leaves its session's row in the same batch, so after a crash it is routed again from this record.
+void Publishing::record_until_settled(InboundQos2Record record, PublishToken token) {
+  if (!world_.journal.begun() ||
+      !world_.config.in_any_zone([](const Config& zone) { return zone.durable_sessions; }))
+    return;
+  record.row = world_.journal.write(RowKind::qos2_record, qos2_record_value(record));
+  unsettled_[token] = std::move(record);
+}
+
+bool Publishing::is_beyond_refusal(PublishToken token) const {
+  const auto found = submitted_.find(token);
+  return unsettled_.contains(token) || (found != submitted_.end() && found->second.origin == Origin::delayed);
+}
+
+void Publishing::complete(PublishToken token, PublishRefusal why) {
+  const auto found = submitted_.extract(token);
+  if (!found) return;
+  // These two mean that the message was routed but not retained. Sending it again would only duplicate it.
+  const bool routed = why == PublishRefusal::disk || why == PublishRefusal::memory;
+  found.mapped().done(routed && !has_caller(found.mapped().origin) ? PublishRefusal::none : why);
+}
+
+// ---------------------------------------------------------------- outputs of rules
+// The outputs of rules. They share the token of the message that caused them, so its acknowledgement waits
+// until they are committed too.
+
+mqtt::EventClient Publishing::Entry::client(const mqtt::Message& message) const {
+  mqtt::EventClient result = publisher != nullptr ? event_client(*publisher) : mqtt::EventClient();
+  result.client_id = message.publisher();
+  if (attributes != nullptr) result.attributes = *attributes;
+  if (former != nullptr) {
+    result.username = former->username;
+    result.peername = former->peername;
+  }
+  return result;
+}
+
+void Publishing::apply_rules(const mqtt::Message& message, const Entry& entry, PublishToken token,
+                             RouteResult& result, Now now) {
+  Events& events = world_.observation.events;
+  // The publisher's own earlier events come first in its lanes.
+  if (events.has_outputs()) emit_events(now);
+  RulePort& rules = events.rules();
+  rules.inflated_bytes = 0;
+  if (rules.evaluate(publish_event(message, entry.client(message)), outputs_)) result.matched = true;
+  if (rules.inflated_bytes != 0 && entry.publisher != nullptr) [[unlikely]]
+    pacing_.charge_inflated(*entry.publisher, message.payload().size(), rules.inflated_bytes, now);
+  if (outputs_.empty()) return;
+  add_result(result, emit(outputs_, token, now, message.will() != mqtt::WillKind::none));
+  outputs_.clear();
+}
+
+void Publishing::emit_events(Now now) {
+  (void)emit(world_.observation.events.take_outputs(), {}, now);
+}
+
+void Publishing::submit(const RuleOutputs& outputs, bool acknowledged, Completion done, Now now) {
+  if (const PublishRefusal why = acknowledged ? storage_refusal(outputs) : PublishRefusal::none;
+      why != PublishRefusal::none)
+    return done(why);
+  const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
+  if (emit(outputs, token, now).settled) return done(PublishRefusal::none);
+  tokens_.add({});
+  submitted_.emplace(token, Submitted{Origin::rule, std::move(done)});
+}
+
+RouteResult Publishing::emit(const RuleOutputs& outputs, PublishToken token, Now now, bool of_will) {
+  RouteResult sum;
+  for (const mqtt::MessagePtr& output : outputs) {
+    const PublishToken own = output->qos() == mqtt::QoS::at_most_once ? PublishToken() : token;
+    if (is_lane(output->topic())) {
+      add_result(sum, enqueue_record(output, own, now));
+    } else {
+      const auto held = hooking_ != nullptr ? hooking_->hold_output(output, own, of_will, now) : std::nullopt;
+      add_result(sum, held ? *held : republish(output, own, !of_will, now));
+    }
+  }
+  return sum;
+}
+
+RouteResult Publishing::republish(const mqtt::MessagePtr& message, PublishToken token, bool admitted,
+                                  Now now) {
+  PublishTarget target{message->topic()};
+  if (!checks_.take_delay(target, now)) {
+    world_.log.warning("message of '{}' dropped: '{}' is not a valid delayed topic, or is reserved",
+                       message->publisher(), message->topic());
+    count_discard(world_.metrics, Discard::invalid_topic);
+    return {};
+  }
+  if (!target.due) return enter(message, {}, token, {.seen_by_rules = true}, now);
+  mqtt::MessageParts parts = message->parts();
+  parts.topic = target.topic;
+  return enter(mqtt::Message::make(parts), target.due, token,
+               {.admitted = admitted && token != PublishToken()}, now);
+}
+
+// ---------------------------------------------------------------- records
+
+RouteResult Publishing::enqueue_record(const mqtt::MessagePtr& record, PublishToken token, Now now) {
+  const std::string_view lane = record->topic();
+  if (token == PublishToken() && lane_refusal(lane) != PublishRefusal::none) {
+    world_.observation.events.rules().dropped(*record);
+    return {};
+  }
+  if (!held_.contains(lane) && world_.node.router.has_route(lane))
+    return distribute(record, token, false, now);
+  // The sink is new, or its lane is being created again.
+  held_[std::string(lane)].push_back({record, token});
+  held_bytes_ += record->footprint();
+  if (token != PublishToken()) world_.node.router.hold(token);
+  return {.settled = token == PublishToken()};
+}
+
+void Publishing::release_held(Now now) {
+  for (auto it = held_.begin(); it != held_.end();) {
+    if (!world_.node.router.has_route(it->first)) {
+      ++it;
+      continue;
+    }
+    const std::vector<HeldRecord> records = std::move(it->second);
+    it = held_.erase(it);
+    for (const auto& [record, token] : records) {
+      held_bytes_ -= record->footprint();
+      (void)distribute(mqtt::Message::make(older_nodes_.for_late_routing(*record, now)), token, false, now);
+      if (token != PublishToken()) world_.node.router.release(token);
+    }
+  }
+}
+
+// ---------------------------------------------------------------- refusals
+
+PublishRefusal Publishing::lane_refusal(std::string_view lane) const {
+  const bool is_full = full_queues_ && full_queues_->find(lane) != nullptr;
+  if (is_full || (held_bytes_ >= held_bytes_max && held_.contains(lane))) return PublishRefusal::sink_backlog;
+  return storage_refusal(PublishTarget{lane});
+}
+
+PublishRefusal Publishing::storage_refusal(const RuleOutputs& outputs, bool was_delayed) const {
+  bool has_place = was_delayed && delayed_refusal_ == PublishRefusal::delayed_full;
+  for (const mqtt::MessagePtr& output : outputs) {
+    if (output->qos() == mqtt::QoS::at_most_once) continue;
+    const std::string_view topic = output->topic();
+    if (delayed_refusal_ != PublishRefusal::none && world_.config.delayed && topic::is_delayed(topic) &&
+        !std::exchange(has_place, false))
+      return delayed_refusal_;
+    const PublishRefusal why = is_lane(topic) ? lane_refusal(topic) : storage_refusal(PublishTarget{topic});
+    if (why != PublishRefusal::none) return why;
+  }
+  return PublishRefusal::none;
+}
+
+/// The rules are evaluated in advance, so that only those publishers are refused who feed a full sink.
+PublishRefusal Publishing::storage_refusal(const PublishTarget& target, mqtt::MessageParts parts,
+                                           const Session* publisher, bool was_delayed) const {
+  const PublishRefusal why = storage_refusal(target);
+  const Events& events = world_.observation.events;
+  if (why != PublishRefusal::none || target.due || !events.wants(mqtt::EventKind::message_publish))
+    return why;
+  if (!may_refuse() || !events.rules().matches(target.topic)) return why;
+  parts.topic = target.topic;
+  RuleOutputs outputs;
+  const mqtt::MessagePtr message = mqtt::Message::make(parts);
+  events.rules().predict(publish_event(*message, Entry{publisher}.client(*message)), outputs);
+  return storage_refusal(outputs, was_delayed);
+}
+
+// ---------------------------------------------------------------- full queues
+// Messages for which there is no more room on disk. They are refused on entry, because nothing that was
+// acknowledged may be dropped.
+
+void Publishing::long_queues(std::size_t bytes_min, Now now, std::function<void(LongQueues)> done) {
+  const auto found = std::make_shared<LongQueues>();
+  const auto add = [found, bytes_min](const Session& session) { add_long_queue(*found, session, bytes_min); };
+  const auto finish = [found, done = std::move(done)](Now) { done(std::move(*found)); };
+  world_.jobs.run("finding long queues", session_pass(world_.sessions, add, finish), now);
+}
+
+void Publishing::set_full_queues(const std::vector<std::string>& filters, bool here) {
+  world_.delivery.set_store_full(here);
+  full_queues_ =
+      filters.empty() ? nullptr : std::make_unique<topic::TopicTable<PublishRefusal>>(world_.random.next());
+  for (const std::string_view filter : filters) {
+    const bool is_declared = filter.starts_with(full_queue_prefix);
+    full_queues_->insert(filter.substr(is_declared ? full_queue_prefix.size() : 0)).first =
+        is_declared ? PublishRefusal::queue_full : PublishRefusal::session_store_max;
+  }
+}
+
+PublishRefusal Publishing::storage_refusal(const PublishTarget& target) const {
+  PublishRefusal full = PublishRefusal::none;
+  if (full_queues_) full_queues_->match(target.topic, [&](PublishRefusal why) { full = why; });
+  if (full != PublishRefusal::none) return full;
+  const bool hints_full =
+      hints_near_limit_ && !target.due && world_.node.router.lacks_room_for_hints(target.topic);
+  return hints_full ? PublishRefusal::hints_full : PublishRefusal::none;
+}
+
+void Publishing::count_store_refusal(PublishRefusal why) {
+  if (why != PublishRefusal::hook_failed && why != delayed_refusal_) ++world_.metrics.session_store_refused;
+}
+
+Verdict Publishing::refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why) {
+  count_store_refusal(why);
+  if (channel.version != mqtt::Version::v5)
+    return Fatal{mqtt::ReasonCode::quota_exceeded, to_string(why), CloseReason::limit};
+  const auto type =
+      packet.qos == mqtt::QoS::at_least_once ? mqtt::PacketType::puback : mqtt::PacketType::pubrec;
+  const PublishToken token = tokens_.next();
+  acknowledge(channel, {packet.packet_id, type, mqtt::ReasonCode::success, false});
+  (void)refused(token, why);
+  return std::nullopt;
 }
 
 }  // namespace meshmq::broker

@@ -181,7 +181,7 @@ class Publishing {
 
   void pause_if_congested(Channel& channel, const RouteResult& result);
 
-  // --- QoS 2 from durable sessions: channel_inbound_qos2.cpp
+  // --- QoS 2 from durable sessions
   struct UnroutedQos2 {
     InboundQos2Record qos2_record;
     PublishToken token;
@@ -195,7 +195,7 @@ class Publishing {
                                  Now now);
   void end_inbound_qos2(PublishToken token, Session* publisher);
 
-  // --- channel_full_queues.cpp
+  // --- full queues
   Verdict refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why);
   void count_store_refusal(PublishRefusal why);
 
@@ -204,7 +204,7 @@ class Publishing {
     return full_queues_ || hints_near_limit_ || held_bytes_ != 0 || delayed_refusal_ != PublishRefusal::none;
   }
 
-  // --- channel_rules.cpp
+  // --- outputs of rules
   struct HeldRecord {
     mqtt::MessagePtr record;
     PublishToken token;
@@ -220,7 +220,7 @@ class Publishing {
   PublishRefusal storage_refusal(const PublishTarget& target, mqtt::MessageParts parts,
                                  const Session* publisher, bool was_delayed = false) const;
 
-  // --- channel_submit.cpp
+  // --- messages without a connection
   struct Submitted {
     Origin origin;
     Completion done;

@@ -1,19 +1,53 @@
 // SUBSCRIBE and UNSUBSCRIBE from clients.
 
 #include <algorithm>
+#include <array>
+#include <optional>
+#include <string>
 #include <utility>
 
 #include "broker/channel/refusal_reasons.hpp"
 #include "broker/channel/subscribe/large_packet.hpp"
-#include "broker/channel/subscribe/retained_form.hpp"
 #include "broker/channel/subscribe/revoking.hpp"
 #include "broker/channel/subscribe/session_acl.hpp"
 #include "broker/channel/subscribe/subscribing.hpp"
+#include "broker/delivery/delivery.hpp"
+#include "broker/delivery/fresh_values.hpp"
+#include "broker/delivery/subscription_table.hpp"
 #include "topic/filter.hpp"
 #include "topic/placeholders.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
+
+/// How one subscription receives stored messages. It does not refer to the session, so it may be kept.
+class RetainedForm {
+ public:
+  RetainedForm(const Delivery& delivery, const Session& session, SubscriptionOptions options,
+               std::uint64_t since)
+      : subscription_id_(options.subscription_id), since_(since) {
+    if (options.no_local) ignored_publisher_ = session.client_id.str();
+    for (std::size_t qos = 0; qos < qos_.size(); ++qos)
+      qos_[qos] = delivery.qos_for(session, static_cast<mqtt::QoS>(qos), options.qos());
+  }
+
+  std::optional<Outgoing> operator()(const FreshValues& fresh, const mqtt::MessagePtr& stored) const {
+    const FreshValues::Value* newer = fresh.newer_than(*stored);
+    if (newer != nullptr && (newer->number > since_ || newer->message->payload().empty()))
+      return std::nullopt;
+    const mqtt::MessagePtr& message = newer == nullptr ? stored : newer->message;
+    if (!ignored_publisher_.empty() && message->publisher() == ignored_publisher_) return std::nullopt;
+    // [MQTT-3.3.1-8]
+    return Outgoing{message, SubscriptionIds(subscription_id_),
+                    qos_[static_cast<std::size_t>(message->qos())], true};
+  }
+
+ private:
+  std::uint32_t subscription_id_;
+  std::uint64_t since_;
+  std::string ignored_publisher_;
+  std::array<mqtt::QoS, 3> qos_{};  ///< by the message's QoS
+};
 
 using mqtt::ReasonCode;
 
@@ -595,6 +629,57 @@ ReasonCode Subscribing::leave(Session& session, std::string_view filter) {
   if (!weight && !asked) return was_suspended ? ReasonCode::success : ReasonCode::no_subscription_existed;
   if (exclusive) world_.node.exclusive.release(session.client_id, name);
   return ReasonCode::success;
+}
+
+// ---------------------------------------------------------------- streams
+
+bool Subscribing::names_stream(Session& session, std::string_view filter) const {
+  return world_.streams && world_.stream_readers->acl_subjects(session, filter).has_value();
+}
+
+/// Neither acl_filter_delivery nor an automatic subscription replaces this check.
+bool Subscribing::authorize_stream(Channel& channel, const mqtt::Subscription& wanted) {
+  const auto subjects = world_.stream_readers->acl_subjects(*channel.session, wanted.filter);
+  return std::ranges::all_of(*subjects, [&](const std::string& subject) {
+    return authorize_subscription(world_, channel, subject, wanted.qos, {});
+  });
+}
+
+mqtt::ReasonCode Subscribing::read_stream(Session& session, const mqtt::Subscription& wanted,
+                                          std::uint32_t subscription_id, Pending& pending) {
+  if (!pending.packet_id) {
+    pending.text = "only a client's own SUBSCRIBE can read a stream";
+    return mqtt::ReasonCode::implementation_specific_error;
+  }
+  if (!session.zone->wildcard_subscription && topic::has_wildcard(wanted.filter))
+    return mqtt::ReasonCode::wildcard_subscriptions_not_supported;
+  Channel& channel = *world_.channels.find(session.conn);
+  if (!authorize_stream(channel, wanted)) return mqtt::ReasonCode::not_authorized;
+  if (at_limit(session, wanted.filter)) return refuse_more(session, pending);
+  const auto outcome = world_.stream_readers->subscribe(
+      channel, wanted.filter, options(session, wanted, subscription_id), pending.properties);
+  pending.text = outcome.text;
+  if (!is_error(outcome.code)) pending.readers.emplace_back(pending.codes.size(), outcome.reader);
+  return outcome.code;
+}
+
+bool Subscribing::awaits_streams(SubscribeToken token, Pending& pending,
+                                 std::vector<std::vector<mqtt::MessagePtr>>& retained) {
+  const auto retry = [this, token](Now now) { done(token, std::move(pending_.at(token).retained), {}, now); };
+  for (const auto& [code, reader] : pending.readers) {
+    if (!world_.stream_readers->awaits_stream(reader, retry)) continue;
+    pending.retained = std::move(retained);
+    return true;
+  }
+  for (const auto& [code, reader] : pending.readers) {
+    const auto refusal = world_.stream_readers->confirm(reader);
+    if (!refusal) continue;
+    if (std::ranges::none_of(pending.codes, [](mqtt::ReasonCode one) { return is_error(one); }))
+      ++world_.metrics.packets_subscribe_error;
+    pending.codes[code] = refusal->code;
+    pending.text = refusal->text;
+  }
+  return false;
 }
 
 }  // namespace meshmq::broker

@@ -173,7 +173,7 @@ class Subscribing {
   void send_retained(Session& session, const std::string& filter, std::vector<mqtt::MessagePtr>& messages,
                      std::uint64_t since, Now now);
 
-  // --- stream_subscribing.cpp
+  // --- streams
   bool names_stream(Session& session, std::string_view filter) const;
   bool authorize_stream(Channel& channel, const mqtt::Subscription& wanted);
   mqtt::ReasonCode read_stream(Session& session, const mqtt::Subscription& wanted,
