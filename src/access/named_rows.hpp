@@ -2,7 +2,6 @@
 // Query results that are read by column name: auth.*.result_format = named.
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "access/backend_settings.hpp"

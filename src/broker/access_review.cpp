@@ -7,7 +7,6 @@
 #include "base/assert.hpp"
 #include "base/printable.hpp"
 #include "broker/channel/authorizing.hpp"
-#include "broker/channel/subscribe/session_acl.hpp"
 #include "broker/channel/world.hpp"
 
 namespace meshmq::broker {

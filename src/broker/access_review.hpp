@@ -1,7 +1,6 @@
 #pragma once
 // Checks a worker's clients and subscriptions against the current access policy.
 
-#include <optional>
 #include <string>
 #include <string_view>
 

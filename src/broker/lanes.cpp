@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "broker/channel/connect/session_life.hpp"
-#include "broker/channel/world.hpp"
 #include "broker/contract/queues/lane_name.hpp"
 #include "broker/queues/lane_reader.hpp"
 #include "broker/transfer/arrival_buffer.hpp"

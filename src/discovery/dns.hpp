@@ -7,7 +7,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <memory>
 #include <optional>
-#include <string>
 
 #include "discovery/dns_reply.hpp"
 #include "discovery/provider.hpp"

@@ -1,7 +1,6 @@
 #pragma once
 // Converts a DNS response to node names.
 
-#include <string>
 #include <string_view>
 
 #include "base/result.hpp"

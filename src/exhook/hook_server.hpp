@@ -2,7 +2,6 @@
 // The client of one hook server, without I/O: sending, timeouts and retries.
 
 #include <map>
-#include <string>
 #include <string_view>
 #include <vector>
 

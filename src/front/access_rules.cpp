@@ -1,7 +1,6 @@
 #include "front/access_rules.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace meshmq::front {
 

@@ -2,7 +2,6 @@
 // Static files of one directory, served to browsers.
 
 #include <cstddef>
-#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <optional>

@@ -1,7 +1,6 @@
 #pragma once
 // JSON (RFC 8259) to values and back.
 
-#include <cstddef>
 #include <string>
 #include <string_view>
 

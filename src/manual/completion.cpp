@@ -1,8 +1,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <array>
-
 #include "admin/commands/command_table.hpp"
 #include "manual/manual.hpp"
 #include "manual/words.hpp"

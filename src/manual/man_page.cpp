@@ -1,7 +1,5 @@
 #include <fmt/format.h>
 
-#include <vector>
-
 #include "admin/commands/command_table.hpp"
 #include "config/schema/effect.hpp"
 #include "config/schema/schema.hpp"

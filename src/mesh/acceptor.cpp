@@ -1,7 +1,5 @@
 #include "mesh/acceptor.hpp"
 
-#include <fmt/format.h>
-
 #include <chrono>
 #include <utility>
 

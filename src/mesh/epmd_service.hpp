@@ -2,7 +2,6 @@
 // Registers this node with the host's EPMD, or serves EPMD itself where none runs.
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
 

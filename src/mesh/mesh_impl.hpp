@@ -7,7 +7,6 @@
 #include <optional>
 #include <set>
 #include <utility>
-#include <vector>
 
 #include "erldist/frame.hpp"
 #include "erldist/handshake.hpp"

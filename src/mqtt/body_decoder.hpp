@@ -2,7 +2,6 @@
 // Decodes the bytes after the fixed header. Internal to this module; one instance per packet.
 
 #include <cstdint>
-#include <optional>
 #include <string_view>
 
 #include "base/bytes.hpp"

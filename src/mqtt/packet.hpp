@@ -8,7 +8,6 @@
 // field is a std::optional. Properties do not exist in 3.1 and 3.1.1: decoded as absent, ignored when
 // encoding.
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>

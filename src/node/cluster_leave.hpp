@@ -5,7 +5,6 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "node/integration/integration.hpp"
 #include "node/sessions/departure/evacuation.hpp"

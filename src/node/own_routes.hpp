@@ -1,7 +1,6 @@
 #pragma once
 // This node's routes: enters its workers' subscriptions in the route table and replicates them.
 
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <set>

@@ -4,7 +4,6 @@
 #include <string_view>
 #include <utility>
 #include <variant>
-#include <vector>
 
 namespace meshmq::node {
 

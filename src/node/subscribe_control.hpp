@@ -1,7 +1,6 @@
 #pragma once
 // The control thread's side of SUBSCRIBE: adds the routes, waits for every peer, and answers.
 
-#include <cstdint>
 #include <deque>
 #include <string>
 #include <string_view>

@@ -5,8 +5,6 @@
 #include <utility>
 
 #include "base/hash.hpp"
-#include "broker/channel/publish/publishing.hpp"
-#include "broker/observe/observation.hpp"
 #include "node/access/worker_access.hpp"
 #include "node/contract/hand_out.hpp"
 #include "node/exclusive/worker_exclusive.hpp"

@@ -6,14 +6,9 @@
 #include <string>
 #include <utility>
 
-#include "broker/channel/access.hpp"
-#include "broker/channel/connect/session_life.hpp"
-#include "broker/channel/publish/pacing.hpp"
 #include "broker/channel/publish/publishing.hpp"
 #include "broker/clients.hpp"
 #include "broker/contract/ports/home_worker.hpp"
-#include "broker/delivery/dispatcher.hpp"
-#include "broker/delivery/shared_dispatch.hpp"
 #include "broker/transfer/session_transfer.hpp"
 #include "node/contract/control_message.hpp"
 #include "node/contract/slow_down.hpp"

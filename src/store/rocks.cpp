@@ -8,7 +8,6 @@
 #include <rocksdb/table.h>
 
 #include <cstdarg>
-#include <filesystem>
 
 #include "os/thread.hpp"
 #include "store/free_space.hpp"

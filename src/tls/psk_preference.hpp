@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "tls/files.hpp"
-#include "tls/openssl_ptr.hpp"
 
 namespace meshmq::tls {
 

@@ -1,8 +1,5 @@
-#include <fmt/format.h>
 
-#include <algorithm>
 #include <iterator>
-#include <tuple>
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/connection_history.hpp"

@@ -1,4 +1,3 @@
-#include <algorithm>
 
 #include "admin/commands/command.hpp"
 

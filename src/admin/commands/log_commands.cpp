@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "admin/commands/command.hpp"
 
 namespace meshmq::admin {

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <optional>
-#include <utility>
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/modules.hpp"

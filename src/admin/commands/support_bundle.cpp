@@ -1,6 +1,5 @@
 #include "admin/commands/support_bundle.hpp"
 
-#include <algorithm>
 #include <memory>
 
 #include "admin/commands/command.hpp"

@@ -1,7 +1,5 @@
 #include "admin/context/answer.hpp"
 
-#include <utility>
-
 #include "base/bytes.hpp"
 
 namespace meshmq::admin {

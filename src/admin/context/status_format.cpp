@@ -1,7 +1,6 @@
 #include "admin/context/status_format.hpp"
 
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "erldist/term.hpp"

@@ -15,7 +15,6 @@
 #include "admin/data/declaration_data.hpp"
 #include "admin/data/rule_data.hpp"
 #include "admin/dynsec/file.hpp"
-#include "node/access/access_admin.hpp"
 #include "node/dynsec/dynamic_security.hpp"
 #include "node/retained_and_delayed.hpp"
 #include "node/tables/shared_settings.hpp"

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <optional>
 #include <utility>
 
 #include "admin/context/accounts.hpp"
@@ -17,7 +16,6 @@
 #include "admin/dynsec/file.hpp"
 #include "admin/operations/acl.hpp"
 #include "base/assert.hpp"
-#include "node/access/access_admin.hpp"
 #include "node/dynsec/dynamic_security.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/password_hash.hpp"

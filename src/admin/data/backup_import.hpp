@@ -4,7 +4,6 @@
 #include <boost/json/value.hpp>
 #include <cstddef>
 #include <memory>
-#include <string>
 
 #include "admin/data/backup.hpp"
 #include "admin/data/export_members.hpp"

@@ -1,7 +1,6 @@
 #pragma once
 // Users, API keys and bans that a node reads from files at each start.
 
-#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>

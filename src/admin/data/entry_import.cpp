@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "admin/context/accounts.hpp"
 #include "admin/context/bulk.hpp"
 #include "admin/data/emqx5_export.hpp"

@@ -5,7 +5,6 @@
 #include <string_view>
 
 #include "admin/data/backup.hpp"
-#include "base/result.hpp"
 #include "base/time.hpp"
 
 namespace meshmq::admin {

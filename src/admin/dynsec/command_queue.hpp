@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <deque>
 #include <memory>
-#include <string>
 
 #include "admin/context/context.hpp"
 #include "node/contract/access_messages.hpp"

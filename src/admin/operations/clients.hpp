@@ -6,7 +6,6 @@
 
 #include "admin/context/context.hpp"
 #include "admin/operations/field_error.hpp"
-#include "mqtt/types.hpp"
 
 namespace meshmq::admin {
 

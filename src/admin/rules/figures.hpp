@@ -2,7 +2,6 @@
 // The counters of rules and the states of sinks, which each node has for itself, gathered from all nodes.
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <span>
 #include <string>

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/hash.hpp"
 #include "node/access/access_admin.hpp"
 #include "rule/catalog/secrets.hpp"
 #include "rule/catalog/stored.hpp"

@@ -8,7 +8,6 @@
 #include <string>
 
 #include "base/jobs.hpp"
-#include "broker/contract/ports.hpp"
 #include "broker/journal/session_journal.hpp"
 
 namespace meshmq::broker {

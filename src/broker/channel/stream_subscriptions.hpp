@@ -8,7 +8,6 @@
 
 #include "broker/contract/ports/admission.hpp"
 #include "broker/delivery/subscription_table.hpp"
-#include "mqtt/packet.hpp"
 
 namespace meshmq::broker {
 

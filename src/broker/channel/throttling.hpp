@@ -12,7 +12,6 @@
 
 #include "broker/channel/publish/pacing.hpp"
 #include "broker/channel/world.hpp"
-#include "broker/contract/messages/publish_refusal.hpp"
 #include "broker/contract/token_bucket.hpp"
 #include "mqtt/packet.hpp"
 

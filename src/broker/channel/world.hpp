@@ -13,7 +13,6 @@
 #include "base/log.hpp"
 #include "base/random.hpp"
 #include "broker/channel/access.hpp"
-#include "broker/channel/ack_queue.hpp"
 #include "broker/channel/channel_table.hpp"
 #include "broker/channel/consumer_events.hpp"
 #include "broker/channel/paced_jobs.hpp"

@@ -17,7 +17,6 @@
 #include "broker/contract/settings/paging.hpp"
 #include "broker/contract/settings/queue_priorities.hpp"
 #include "broker/contract/settings/rate_limits.hpp"
-#include "mqtt/types.hpp"
 #include "topic/rewrite.hpp"
 
 namespace meshmq::broker {

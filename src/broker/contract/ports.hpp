@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/time.hpp"
 #include "broker/contract/ids.hpp"
 #include "broker/contract/messages/frame.hpp"
 #include "broker/contract/messages/shared_pick.hpp"

@@ -1,7 +1,6 @@
 #pragma once
 // Delivers a message to one session's client: at once, or through its queue.
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>

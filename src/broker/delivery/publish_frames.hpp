@@ -11,7 +11,6 @@
 #include "broker/contract/messages/subscription_ids.hpp"
 #include "broker/contract/metrics.hpp"
 #include "mqtt/message.hpp"
-#include "mqtt/types.hpp"
 
 namespace meshmq::broker {
 

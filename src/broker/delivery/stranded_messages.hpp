@@ -1,7 +1,6 @@
 #pragma once
 // Messages of shared groups that wait for offline, slow, hung or suspended members.
 
-#include <cstddef>
 #include <functional>
 #include <map>
 #include <set>

@@ -7,9 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/contract/ports.hpp"
 #include "broker/session/session.hpp"
-#include "mqtt/types.hpp"
 #include "topic/topic_table.hpp"
 
 namespace meshmq::broker {

@@ -1,7 +1,6 @@
 #include "broker/journal/shared_messages.hpp"
 
 #include <tuple>
-#include <utility>
 
 #include "base/hash.hpp"
 

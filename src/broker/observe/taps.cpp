@@ -1,7 +1,6 @@
 #include "broker/observe/taps.hpp"
 
 #include <algorithm>
-#include <string_view>
 #include <unordered_map>
 #include <utility>
 

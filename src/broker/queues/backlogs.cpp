@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "broker/channel/publish/publishing.hpp"
-#include "broker/channel/world.hpp"
 #include "broker/contract/queues/lane_name.hpp"
 #include "broker/queues/served_queue.hpp"
 

@@ -4,7 +4,6 @@
 
 #include "broker/channel/connect/closing.hpp"
 #include "broker/channel/subscribe/judge.hpp"
-#include "broker/channel/world.hpp"
 
 namespace meshmq::broker {
 

@@ -4,7 +4,6 @@
 #include <optional>
 #include <vector>
 
-#include "broker/contract/queues/backlog.hpp"
 #include "broker/queues/backlog_of.hpp"
 #include "broker/queues/lane_reader.hpp"
 #include "broker/queues/leases.hpp"

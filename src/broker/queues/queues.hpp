@@ -2,7 +2,6 @@
 // Declared queues on one worker: those whose lanes are here, and the clients that consume from any queue.
 
 #include <map>
-#include <memory>
 #include <string>
 #include <vector>
 

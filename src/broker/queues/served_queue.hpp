@@ -3,7 +3,6 @@
 
 #include <map>
 #include <memory>
-#include <set>
 
 #include "broker/contract/queues/backlog.hpp"
 #include "broker/queues/lease_outbox.hpp"

@@ -1,7 +1,6 @@
 #pragma once
 // Restores the order of messages that several nodes have buffered for a session while its node was down.
 
-#include <cstdint>
 #include <functional>
 #include <vector>
 

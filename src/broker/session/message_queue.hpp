@@ -17,7 +17,6 @@
 #include "broker/contract/settings/paging.hpp"
 #include "broker/contract/settings/queue_priorities.hpp"
 #include "broker/session/paged_index.hpp"
-#include "mqtt/types.hpp"
 
 namespace meshmq::broker {
 

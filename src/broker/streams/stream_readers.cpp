@@ -1,7 +1,6 @@
 #include "broker/streams/stream_readers.hpp"
 
 #include "broker/channel/authorizing.hpp"
-#include "broker/channel/connect/closing.hpp"
 #include "broker/observe/refusal_log.hpp"
 #include "broker/streams/stream_address.hpp"
 #include "topic/filter.hpp"

@@ -1,6 +1,5 @@
 #include "broker/transfer/session_snapshot.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "base/assert.hpp"

@@ -1,7 +1,6 @@
 #pragma once
 // Serialises a session for another node or for the disk.
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>

@@ -11,7 +11,6 @@
 #include "broker/channel/subscribe/session_checks.hpp"
 #include "broker/contract/queues/lane_name.hpp"
 #include "broker/journal/journal_replay.hpp"
-#include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {

@@ -1,7 +1,6 @@
 #pragma once
 // One worker's part in moving sessions between nodes.
 
-#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -12,8 +11,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <unordered_set>
-#include <utility>
 #include <vector>
 
 #include "base/result.hpp"

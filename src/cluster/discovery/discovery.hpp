@@ -11,7 +11,6 @@
 #include "base/random.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "cluster/contract/link_error.hpp"
 #include "cluster/contract/membership.hpp"
 #include "cluster/contract/ports.hpp"
 #include "cluster/discovery/discovery_sources.hpp"

@@ -1,7 +1,5 @@
 #include "cluster/forwarding/forward_wire.hpp"
 
-#include <utility>
-
 #include "base/bytes.hpp"
 
 namespace meshmq::cluster {

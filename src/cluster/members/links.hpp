@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "cluster/contract/link_error.hpp"
 #include "cluster/members/world.hpp"
 
 namespace meshmq::cluster {

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include <list>
-#include "cluster/contract/ports.hpp"
 #include "cluster/contract/wire.hpp"
 #include "cluster/members/recount.hpp"
 #include "cluster/members/world.hpp"

@@ -2,7 +2,6 @@
 // The session directory: rows in which each node records the client ids whose sessions it owns.
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <span>
 

@@ -2,7 +2,6 @@
 // A table of rows that each belong to one node, as replication sees it.
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <string_view>
 

@@ -2,7 +2,6 @@
 // The owned tables that the cluster module implements: routes, shared groups and sessions.
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <string_view>
 

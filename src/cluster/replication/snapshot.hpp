@@ -1,7 +1,6 @@
 #pragma once
 // A copy of a node's own rows, made in slices while they change.
 
-#include <cstdint>
 #include <list>
 #include <map>
 #include <optional>

@@ -1,7 +1,6 @@
 #pragma once
 // The sections of EMQX 5's configuration, each translated by the file of its name.
 
-#include <set>
 #include <string>
 #include <vector>
 

@@ -2,7 +2,6 @@
 // What operators and programs want to know of a key: when a change of it counts, whom it is about, in which
 // words it is written.
 
-#include <string>
 #include <string_view>
 
 #include "config/contract/value.hpp"

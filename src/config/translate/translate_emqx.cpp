@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "base/text.hpp"
-#include "config/schema/effect.hpp"
 #include "config/schema/schema.hpp"
 #include "config/schema/secrecy.hpp"
 #include "config/source/emqx_backends.hpp"

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -14,7 +13,6 @@
 
 #include "base/log.hpp"
 #include "base/time.hpp"
-#include "net/connection/connection.hpp"
 #include "net/connection/listener_ledger.hpp"
 #include "net/io/unique_fd.hpp"
 #include "net/listeners/listener.hpp"

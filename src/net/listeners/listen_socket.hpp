@@ -2,7 +2,6 @@
 // Sockets that listen.
 
 #include <cstddef>
-#include <string>
 #include <vector>
 
 #include "base/result.hpp"

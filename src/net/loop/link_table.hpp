@@ -4,13 +4,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <string_view>
 #include <unordered_map>
 
 #include "base/time.hpp"
 #include "net/io/poller.hpp"
 #include "net/loop/forward_transport.hpp"
-#include "node/contract/ports.hpp"
 #include "node/worker.hpp"
 
 namespace meshmq::net {

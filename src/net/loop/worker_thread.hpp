@@ -9,7 +9,6 @@
 #include <span>
 #include <string>
 #include <thread>
-#include <utility>
 
 #include "base/log.hpp"
 #include "base/result.hpp"

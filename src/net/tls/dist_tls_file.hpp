@@ -2,7 +2,6 @@
 // The parser of node.ssl_dist_optfile, which has the format of Erlang's `-ssl_dist_optfile`.
 
 #include <string>
-#include <vector>
 
 #include "base/result.hpp"
 #include "tls/options.hpp"

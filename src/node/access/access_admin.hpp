@@ -1,10 +1,8 @@
 #pragma once
 // The access settings that operators control: the ACL file, the backends, and the shared tables.
 
-#include <cstdint>
 #include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "base/log.hpp"

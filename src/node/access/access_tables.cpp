@@ -1,7 +1,6 @@
 #include "node/access/access_tables.hpp"
 
 #include <algorithm>
-#include <memory>
 
 #include "node/tables/decoded_rows.hpp"
 #include "node/tables/shared_writer.hpp"

@@ -1,7 +1,6 @@
 #pragma once
 // The cluster's users, ACL rules and bans.
 
-#include <cstddef>
 #include <map>
 #include <optional>
 #include <set>

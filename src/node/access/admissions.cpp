@@ -8,7 +8,6 @@
 #include "node/access/login_judge.hpp"
 #include "node/access/revocation.hpp"
 #include "sasl/base64.hpp"
-#include "sasl/digest.hpp"
 
 namespace meshmq::node {
 

@@ -1,7 +1,6 @@
 #pragma once
 // Client authentication: bans, passwords and enhanced authentication.
 
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>

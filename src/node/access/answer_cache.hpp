@@ -2,13 +2,11 @@
 // The cache of one backend's results.
 
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <utility>
 
 #include "broker/contract/ports/admission.hpp"
 #include "node/access/auth_backend.hpp"

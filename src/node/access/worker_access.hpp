@@ -4,10 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "broker/channel/access.hpp"
 #include "broker/channel/authorizing.hpp"
 #include "broker/channel/connect/connecting.hpp"
-#include "broker/channel/publish/publishing.hpp"
 #include "broker/contract/ports/admission_port.hpp"
 #include "node/access/revocation.hpp"
 #include "node/contract/worker_context.hpp"

@@ -3,13 +3,11 @@
 
 #include <cstdint>
 #include <map>
-#include <string>
 #include <vector>
 
 #include "base/time.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
-#include "node/contract/messages.hpp"
 #include "node/contract/ports.hpp"
 
 namespace meshmq::node {

@@ -8,7 +8,6 @@
 
 #include "broker/acl/acl_rule.hpp"
 #include "broker/contract/ports/admission.hpp"
-#include "mqtt/types.hpp"
 #include "node/contract/fwd.hpp"
 
 namespace meshmq::node {

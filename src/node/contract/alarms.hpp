@@ -2,7 +2,6 @@
 // Alarms: conditions that need an operator's attention, and their recent history.
 
 #include <cstddef>
-#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>

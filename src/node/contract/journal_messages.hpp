@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "base/time.hpp"
-#include "broker/contract/ports.hpp"
 #include "broker/delivery/evictions.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "cluster/routing/slot.hpp"

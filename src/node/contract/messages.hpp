@@ -2,10 +2,8 @@
 // Messages between a node's threads. They are plain values, moved through mailboxes.
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>

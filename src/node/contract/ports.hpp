@@ -4,13 +4,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/entropy.hpp"
 #include "base/gathered.hpp"
 #include "base/result.hpp"
-#include "cluster/contract/link_error.hpp"
 #include "cluster/contract/ports.hpp"
 #include "cluster/contract/verify_report.hpp"
 #include "node/contract/envelope.hpp"

@@ -2,7 +2,6 @@
 // Whether a peer's silence says anything about that peer.
 
 #include <optional>
-#include <string>
 
 #include "cluster/cluster.hpp"
 #include "cluster/members/quorum.hpp"

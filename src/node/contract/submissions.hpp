@@ -1,7 +1,6 @@
 #pragma once
 // Messages that the control thread publishes: from the API, Erlang calls, delays and the wills of dead nodes.
 
-#include <cstdint>
 #include <functional>
 #include <unordered_map>
 #include <utility>

@@ -5,7 +5,6 @@
 
 #include "broker/acl/acl_rule.hpp"
 #include "node/dynsec/directory.hpp"
-#include "topic/placeholders.hpp"
 
 namespace meshmq::node::dynsec {
 

@@ -2,7 +2,6 @@
 // The control message that carries a departing node's hints. Form: docs/wire/forward-v1.md.
 
 #include <span>
-#include <string_view>
 #include <vector>
 
 #include "broker/journal/journal_rows.hpp"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "broker/journal/session_journal.hpp"
 #include "broker/lanes.hpp"
 #include "node/contract/control_message.hpp"
 #include "node/contract/envelope_wire.hpp"

@@ -8,7 +8,6 @@
 #include "base/bytes.hpp"
 #include "base/printable.hpp"
 #include "node/integration/sinks.hpp"
-#include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
 

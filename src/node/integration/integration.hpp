@@ -1,7 +1,6 @@
 #pragma once
 // Rules and sinks on the control thread, as operators and the shell use them.
 
-#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>

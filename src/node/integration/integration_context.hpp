@@ -2,8 +2,6 @@
 // What the control thread's rules and sinks need from the rest of the node.
 
 #include <functional>
-#include <string>
-#include <vector>
 
 #include "base/log.hpp"
 #include "node/contract/alarms.hpp"

@@ -2,7 +2,6 @@
 
 #include "broker/channel/publish/publishing.hpp"
 #include "broker/lanes.hpp"
-#include "broker/session/older_nodes.hpp"
 
 namespace meshmq::node {
 

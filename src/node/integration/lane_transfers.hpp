@@ -2,7 +2,6 @@
 // Replaces records of a lane with other messages, without losing them in a crash.
 
 #include <deque>
-#include <functional>
 #include <map>
 #include <set>
 #include <string>

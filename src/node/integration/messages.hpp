@@ -14,11 +14,9 @@
 #include "base/time.hpp"
 #include "broker/contract/messages/publish_refusal.hpp"
 #include "broker/contract/ports.hpp"
-#include "mqtt/event.hpp"
 #include "mqtt/message.hpp"
 #include "node/integration/status.hpp"
 #include "rule/contract/compiled.hpp"
-#include "rule/contract/record.hpp"
 #include "rule/contract/types.hpp"
 
 namespace meshmq::rule {

@@ -1,7 +1,6 @@
 #pragma once
 // Writes the batches of one sink's lanes to its destination, as their LaneTriage decides.
 
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>

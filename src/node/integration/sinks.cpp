@@ -11,7 +11,6 @@
 #include "broker/contract/queues/lane_name.hpp"
 #include "node/integration/dead_letter.hpp"
 #include "node/integration/sink_down_text.hpp"
-#include "node/sessions/directory/session_directory.hpp"
 #include "node/sessions/store/store_limit.hpp"
 
 namespace meshmq::node {

@@ -1,7 +1,6 @@
 #pragma once
 // The sinks of one node: creates their lanes, runs those that are here, and bounds their backlogs.
 
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <set>

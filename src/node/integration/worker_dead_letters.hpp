@@ -1,7 +1,6 @@
 #pragma once
 // Stores the dead letters of sinks on one worker.
 
-#include <cstddef>
 #include <set>
 #include <string>
 #include <vector>

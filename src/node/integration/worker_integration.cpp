@@ -6,7 +6,6 @@
 #include "broker/channel/publish/publishing.hpp"
 #include "broker/contract/messages/topic_check.hpp"
 #include "broker/lanes.hpp"
-#include "broker/observe/observation.hpp"
 #include "node/contract/hand_out.hpp"
 #include "node/integration/event_client.hpp"
 #include "node/integration/worker_lanes.hpp"

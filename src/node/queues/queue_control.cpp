@@ -4,7 +4,6 @@
 
 #include "broker/contract/ports/home_worker.hpp"
 #include "broker/contract/queues/lane_name.hpp"
-#include "cluster/cluster.hpp"
 #include "node/sessions/store/store_limit.hpp"
 
 namespace meshmq::node {

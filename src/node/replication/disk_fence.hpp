@@ -2,7 +2,6 @@
 // [cluster.disk_stall_timeout] A node whose disk hangs lets its sessions fail over.
 
 #include <cstdint>
-#include <string>
 
 #include "node/replication/session_replication.hpp"
 

@@ -2,7 +2,6 @@
 // Decides when a node has been down long enough, or certainly enough, to promote its replica.
 
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 

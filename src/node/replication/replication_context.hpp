@@ -3,7 +3,6 @@
 
 #include <string>
 
-#include "base/coverage_marks.hpp"
 #include "base/random.hpp"
 #include "node/replication/replica_wire.hpp"
 #include "node/sessions/store/journal_store.hpp"

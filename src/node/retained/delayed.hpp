@@ -2,7 +2,6 @@
 // Delayed publishes (EMQ X's `$delayed/<when>/<topic>`) of the whole cluster.
 
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <list>
 #include <optional>

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <span>
 
 #include "base/random.hpp"
 #include "broker/contract/messages/shared_pick.hpp"

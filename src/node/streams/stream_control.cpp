@@ -4,7 +4,6 @@
 
 #include "broker/contract/ports/home_worker.hpp"
 #include "broker/contract/queues/lane_name.hpp"
-#include "node/sessions/directory/session_directory.hpp"
 #include "node/sessions/store/store_limit.hpp"
 #include "node/streams/stream_space.hpp"
 

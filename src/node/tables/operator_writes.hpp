@@ -1,7 +1,6 @@
 #pragma once
 // Confirms an operator's change once all nodes and the disk have it.
 
-#include <algorithm>
 #include <cstdint>
 #include <map>
 

@@ -2,7 +2,6 @@
 // Refuses clients while the node may have lost access control rows.
 
 #include <cstdint>
-#include <map>
 #include <set>
 #include <string>
 #include <string_view>

@@ -1,7 +1,6 @@
 #pragma once
 // Cluster-wide values of configuration keys.
 
-#include <algorithm>
 #include <map>
 #include <set>
 #include <string>

@@ -2,7 +2,6 @@
 // Presents all last-writer-wins tables of a node to replication as one table.
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <string>

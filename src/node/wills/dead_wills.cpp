@@ -1,7 +1,6 @@
 #include "node/wills/dead_wills.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <tuple>
 
 #include "base/bytes.hpp"

@@ -2,7 +2,6 @@
 // Gives the clients of a failed node their client_disconnected event.
 
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>

@@ -6,7 +6,6 @@
 #include "node/tables/deferred_message.hpp"
 
 #include "broker/contract/ports/home_worker.hpp"
-#include "cluster/members/quorum.hpp"
 
 namespace meshmq::node {
 

@@ -4,7 +4,6 @@
 #include <boost/json/value.hpp>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 

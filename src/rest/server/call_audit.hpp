@@ -2,7 +2,6 @@
 // Writes down what operators do by the API.
 
 #include <string>
-#include <string_view>
 
 #include "admin/context/audit.hpp"
 #include "http/message.hpp"

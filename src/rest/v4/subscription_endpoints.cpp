@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <memory>
 #include <tuple>
 
 #include "admin/context/node_listings.hpp"

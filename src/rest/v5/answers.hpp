@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <string_view>
-#include <vector>
 #include "admin/context/rfc3339.hpp"
 #include "json/json.hpp"
 #include "rest/contract/body.hpp"

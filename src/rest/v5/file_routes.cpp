@@ -2,7 +2,6 @@
 
 #include <memory>
 #include "admin/context/bulk.hpp"
-#include "admin/context/listing.hpp"
 #include "admin/data/backup_import.hpp"
 #include "node/watches/watches.hpp"
 #include "rest/server/redaction.hpp"

@@ -1,6 +1,5 @@
 // The built-in users, below /api/v5/authentication.
 
-#include <algorithm>
 #include "admin/data/user_import.hpp"
 #include "admin/operations/users.hpp"
 #include "node/access/access_admin.hpp"

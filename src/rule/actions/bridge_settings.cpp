@@ -6,7 +6,6 @@
 #include <charconv>
 #include <utility>
 
-#include "rule/contract/value.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 

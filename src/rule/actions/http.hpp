@@ -1,7 +1,6 @@
 #pragma once
 // What the destinations and actions that send HTTP requests have in common.
 
-#include <cstddef>
 #include <cstdint>
 #include <vector>
 

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "rule/contract/value.hpp"
 
 namespace meshmq::rule {
 

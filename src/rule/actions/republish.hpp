@@ -10,7 +10,6 @@
 
 #include "base/result.hpp"
 #include "mqtt/message.hpp"
-#include "mqtt/properties.hpp"
 #include "rule/actions/field_template.hpp"
 #include "rule/contract/types.hpp"
 #include "rule/sql/template.hpp"

@@ -3,7 +3,6 @@
 // form, requests of the API, and exports.
 
 #include <optional>
-#include <vector>
 
 #include "base/result.hpp"
 #include "rule/contract/definitions.hpp"

@@ -1,7 +1,6 @@
 #pragma once
 // The groups of SQL functions, and what they share.
 
-#include <cstddef>
 #include <span>
 #include <string>
 #include <string_view>

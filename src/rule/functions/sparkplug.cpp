@@ -3,7 +3,6 @@
 #include <optional>
 #include <vector>
 
-#include "compression/compression.hpp"
 #include "rule/functions/library.hpp"
 #include "rule/functions/sparkplug_births.hpp"
 #include "rule/functions/sparkplug_codec.hpp"

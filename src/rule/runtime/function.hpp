@@ -7,10 +7,8 @@
 #include <initializer_list>
 #include <memory>
 #include <span>
-#include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "rule/runtime/input.hpp"
 #include "rule/runtime/workspace.hpp"
 #include "rule/sql/statement.hpp"

@@ -5,7 +5,6 @@
 #include <string_view>
 
 #include "mqtt/event.hpp"
-#include "mqtt/properties.hpp"
 #include "rule/runtime/workspace.hpp"
 #include "rule/sql/columns.hpp"
 #include "rule/sql/statement.hpp"

@@ -2,7 +2,6 @@
 // The events that FROM can name, and their columns.
 
 #include <span>
-#include <string>
 #include <string_view>
 #include <vector>
 

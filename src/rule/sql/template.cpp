@@ -1,6 +1,5 @@
 #include "rule/sql/template.hpp"
 
-#include <algorithm>
 #include <optional>
 
 #include "base/scan.hpp"

@@ -4,13 +4,10 @@
 
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
-#include <memory>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "base/log.hpp"
 #include "discovery/provider.hpp"
 #include "mesh/mesh.hpp"
 #include "net/io/step_meter.hpp"

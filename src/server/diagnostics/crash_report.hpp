@@ -1,8 +1,6 @@
 #pragma once
 // Connects the crash handler to the node's log and data directory.
 
-#include <string>
-
 #include "base/log.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/log/log_output.hpp"

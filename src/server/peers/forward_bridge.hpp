@@ -6,10 +6,8 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <vector>
 
 #include "base/log.hpp"
-#include "base/time.hpp"
 #include "cluster/contract/link_error.hpp"
 #include "mesh/forward_socket.hpp"
 #include "mesh/mesh.hpp"

@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "access/acl_file.hpp"
 #include "base/log.hpp"

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "base/hash.hpp"
 #include "broker/channel/connect/connecting.hpp"
 #include "broker/channel/connect/dead_letter_guard.hpp"
 #include "broker/channel/refusal_reasons.hpp"

@@ -2,7 +2,6 @@
 // CONNECT: authentication, the client's identity, and its session.
 
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <unordered_map>

@@ -13,7 +13,6 @@
 #include "broker/contract/messages/publisher_attributes.hpp"
 #include "broker/contract/ports/running_processes.hpp"
 #include "broker/contract/queues/lane_name.hpp"
-#include "broker/session/older_nodes.hpp"
 #include "mqtt/payload_format.hpp"
 #include "mqtt/property_text.hpp"
 #include "topic/delayed_topic.hpp"

@@ -15,7 +15,6 @@
 #include "broker/delivery/fresh_values.hpp"
 #include "broker/delivery/subscription_table.hpp"
 #include "topic/filter.hpp"
-#include "topic/placeholders.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "broker/channel/subscribe/subscribing.hpp"
-#include "broker/observe/tracing.hpp"
 
 namespace meshmq::broker {
 

@@ -1,7 +1,5 @@
 #include "broker/contract/settings/flapping.hpp"
 
-#include <chrono>
-
 namespace meshmq::broker {
 
 bool Flapping::ended(FlappingClient& client, TimePoint now) {

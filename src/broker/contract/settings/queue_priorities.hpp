@@ -2,7 +2,6 @@
 // Which topics leave a session's queue before others: zone.*.mqueue_priorities.
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "base/log.hpp"
 #include "base/time.hpp"

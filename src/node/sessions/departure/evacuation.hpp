@@ -2,7 +2,6 @@
 // Moves clients to other nodes: all of them (evacuation), or this node's excess (rebalancing).
 
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>

@@ -2,7 +2,6 @@
 // Duplicate sessions of one client id, left by a partition, by concurrent CONNECTs or by a failover.
 
 #include <cstddef>
-#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>

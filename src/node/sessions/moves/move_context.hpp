@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/coverage_marks.hpp"
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "broker/transfer/session_transfer.hpp"

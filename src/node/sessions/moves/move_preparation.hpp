@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "node/contract/peer_frames.hpp"
 #include "node/sessions/moves/move_context.hpp"
 
 namespace meshmq::node {

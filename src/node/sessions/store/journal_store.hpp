@@ -13,7 +13,6 @@
 
 #include "base/histogram.hpp"
 #include "broker/journal/journal_replay.hpp"
-#include "broker/journal/session_journal.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/sessions/sessions.hpp"
