@@ -2,7 +2,8 @@
 
 import time
 
-from harness import main
+from access.test_auth_jwt import ISSUED
+from harness import eventually, main
 from rest_api import Api
 from support.web_service import NOT_AUTHORIZED, BackendTest
 
@@ -48,6 +49,23 @@ class OneTimePasswords(BackendTest):
         call("v5_update_authenticator", body=body | {"pool_size": 50}, status=204, id=name)
         self.assert_still_logged_in()
         self.assertEqual(call("v5_show_authenticator", id=name)["pool_size"], 50)
+
+
+class KeySets(BackendTest):
+    published = ("RS256", "ES256")
+
+    def answer(self, _request):
+        return 200, {"keys": [ISSUED[name]["jwk"] for name in self.published]}
+
+    def test_a_tuned_backend_notices_a_key_that_was_withdrawn_meanwhile(self):
+        self.start({"auth.revocation": "enforce", "auth.jwt.jwks": self.url + "/keys"})
+        eventually(lambda: self.connack("ann", ISSUED["RS256"]["token"]) == 0, "the key set")
+        leaked, valid = (self.node.client(name, 5, username="ann", password=ISSUED[name]["token"])
+                         for name in self.published)
+        self.published = ("ES256",)
+        self.node.ctl("conf", "apply", "auth.jwt.jwks.refresh_interval=10m")
+        self.assertEqual(leaked.wait_closed(), NOT_AUTHORIZED)
+        valid.ping()
 
 
 if __name__ == "__main__":
