@@ -34,17 +34,48 @@ bool blames_topic(rd_kafka_resp_err_t code) {
   return code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED || KafkaTopics::is_missing(code);
 }
 
+/// The errors that use up the library's `retries`. It waits for a new leader without counting.
+bool blames_partition(rd_kafka_resp_err_t code) {
+  return code == RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS ||
+         code == RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS_AFTER_APPEND ||
+         code == RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR || code == RD_KAFKA_RESP_ERR_REQUEST_TIMED_OUT ||
+         code == RD_KAFKA_RESP_ERR__TRANSPORT || code == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT;
+}
+
 /// A field that is empty has a default.
 std::string_view field_or(const Write& row, KafkaField field, std::string_view otherwise = {}) {
   return row.values[field].value_or("").empty() ? otherwise : *row.values[field];
 }
 
+/// The first rows, as many as certainly fit into one message set of `bytes_max`, and at least one.
+std::span<Write> one_message_set(std::span<Write> rows, std::size_t bytes_max) {
+  constexpr std::size_t rows_max = 10'000;  // the library's batch.num.messages
+  constexpr std::size_t set_overhead = 512;
+  constexpr std::size_t row_overhead = 40;
+  constexpr std::size_t field_overhead = 5;
+  std::size_t bytes = set_overhead;
+  std::size_t count = 0;
+  for (const Write& row : rows) {
+    bytes += row_overhead + row.key.size();
+    for (const auto& field : row.values) bytes += field_overhead + field.value_or("").size();
+    if (count == rows_max || (count > 0 && bytes > bytes_max)) break;
+    ++count;
+  }
+  return rows.first(count);
+}
+
+/// A broker accepts or refuses each message set as a whole, and the library goes on with the next one. A
+/// later record could thus pass a refused one of its key. A write therefore sends at most one set to each
+/// partition: it takes only the rows that fit, and the library holds them back until all are queued.
 class KafkaConnection final : public Connection {
  public:
   using Connection::Connection;
   ~KafkaConnection() override {
-    if (producer_) rd_kafka_purge(producer_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
-    while (events_ && Event(rd_kafka_queue_poll(events_.get(), 0))) continue;
+    is_closing_ = true;
+    if (producer_) {
+      rd_kafka_purge(producer_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
+      rd_kafka_poll(producer_.get(), 0);
+    }
     events_.reset();
     topics_.clear();
     producer_.reset();
@@ -57,9 +88,11 @@ class KafkaConnection final : public Connection {
     for (const auto& [name, value] : properties()) {
       if (rd_kafka_conf_set(conf.get(), name.c_str(), value.c_str(), error, sizeof error) != RD_KAFKA_CONF_OK)
         return fail(Errc::unsupported, error);
+      if (name == "message.max.bytes")
+        set_bytes_max_ = std::min<std::size_t>(set_bytes_max_, std::stoul(value));
     }
     rd_kafka_conf_set_log_cb(conf.get(), [](const rd_kafka_t*, int, const char*, const char*) {});
-    rd_kafka_conf_set_events(conf.get(), RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_ERROR);
+    set_callbacks(conf.get());
     if (signal_ >= 0) producer_.reset(rd_kafka_new(RD_KAFKA_PRODUCER, conf.get(), error, sizeof error));
     if (!producer_) return fail(Errc::unsupported, error);
     static_cast<void>(conf.release());
@@ -88,10 +121,14 @@ class KafkaConnection final : public Connection {
     static_cast<void>(take_events());
     last_error_.clear();
     outcome_ = {};
+    rows = one_message_set(rows, set_bytes_max_);
     if (fail_blocked(rows)) return {};
     for (Write& row : rows) {
       if (outcome_) outcome_ = produce(row);
     }
+    // Flushing ends the lingering. It cannot be interrupted, so any further wait is the node's.
+    rd_kafka_flush(producer_.get(), static_cast<int>(std::min(linger, network().time_left()).count()));
+    if (auto events = take_events(); !events) return events;
     if (auto waited = withdraw_if_blocked(rows); !waited) return waited;
     while (outstanding_ > 0) {
       if (!network().wait(signal_, POLLIN)) return timeout();
@@ -101,7 +138,18 @@ class KafkaConnection final : public Connection {
   }
 
  private:
-  using Event = Owned<rd_kafka_event_t, rd_kafka_event_destroy>;
+  static constexpr Duration linger{250};
+
+  /// The library calls them on this thread, from rd_kafka_poll() and rd_kafka_flush().
+  void set_callbacks(rd_kafka_conf_t* conf) {
+    rd_kafka_conf_set_opaque(conf, this);
+    rd_kafka_conf_set_dr_msg_cb(conf, [](rd_kafka_t*, const rd_kafka_message_t* message, void* self) {
+      static_cast<KafkaConnection*>(self)->report(*message);
+    });
+    rd_kafka_conf_set_error_cb(conf, [](rd_kafka_t*, int code, const char* text, void* self) {
+      static_cast<KafkaConnection*>(self)->note_error(static_cast<rd_kafka_resp_err_t>(code), text);
+    });
+  }
 
   /// Withdraws what has not been sent, and awaits the requests in flight: the broker would not recognize
   /// their repetition by a new producer.
@@ -122,10 +170,14 @@ class KafkaConnection final : public Connection {
                 {"enable.idempotence", "true"},
                 {"acks", "all"},
                 {"partitioner", "murmur2_random"},  // as the Java client
-                {"linger.ms", "2"},
+                {"linger.ms", std::to_string(linger.count())},
+                // Only the last attempt reports why a partition refuses records.
+                {"retries", "3"},
                 {"message.timeout.ms", "0"},  // the node's deadline applies
                 {"queue.buffering.max.messages", "10000000"},
                 {"topic.metadata.propagation.max.ms", "2000"},
+                {"topic.metadata.refresh.interval.ms", "10000"},  // finds added partitions
+                {"metadata.max.age.ms", "900000"},
                 {"reconnect.backoff.max.ms", "500"},
                 {"socket.nagle.disable", "true"},
                 {"socket.keepalive.enable", "true"}});
@@ -253,31 +305,33 @@ class KafkaConnection final : public Connection {
   Result<void> take_events() {
     eventfd_t ignored = 0;
     ::eventfd_read(signal_, &ignored);
-    bool broken = false;
-    while (const Event event{rd_kafka_queue_poll(events_.get(), 0)}) {
-      if (rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_DR) {
-        while (const rd_kafka_message_t* message = rd_kafka_event_message_next(event.get())) report(*message);
-        continue;
-      }
-      const bool all_down = rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN;
-      login_failed_ = login_failed_ || rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__AUTHENTICATION;
-      broken = broken || all_down || rd_kafka_event_error_is_fatal(event.get()) != 0;
-      if (!all_down || last_error_.empty()) last_error_ = rd_kafka_event_error_string(event.get());
-    }
+    rd_kafka_poll(producer_.get(), 0);
     // The time that librdkafka appends would make each repetition a new error.
-    if (broken)
+    if (std::exchange(is_broken_, false))
       return fail(Errc::unreachable, last_error_.substr(0, last_error_.rfind(" (after ")) + scram_hint());
     return {};
   }
 
+  void note_error(rd_kafka_resp_err_t code, const char* text) {
+    const bool all_down = code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN;
+    login_failed_ = login_failed_ || code == RD_KAFKA_RESP_ERR__AUTHENTICATION;
+    is_broken_ = is_broken_ || all_down || code == RD_KAFKA_RESP_ERR__FATAL;
+    if (!all_down || last_error_.empty()) last_error_ = text;
+  }
+
   /// A broker refuses a whole message set for one record, so the caller has to find which.
   void report(const rd_kafka_message_t& message) {
+    if (is_closing_) return;  // the rows may be gone
     --outstanding_;
     Write& row = *static_cast<Write*>(message._private);
     if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
       row.state = Write::State::written;
     } else if (blames_topic(message.err)) {
       fail_for_topic(row, message.err);
+    } else if (blames_partition(message.err)) {
+      row.fail_as(Write::State::unavailable, std::string("topic ") + rd_kafka_topic_name(message.rkt) +
+                                                 ": partition " + std::to_string(message.partition) + ": " +
+                                                 rd_kafka_err2str(message.err));
     } else if (message.err == RD_KAFKA_RESP_ERR__PURGE_QUEUE) {
       const std::string late =
           std::string("topic ") + rd_kafka_topic_name(message.rkt) + ": " + timeout().value().message;
@@ -313,7 +367,10 @@ class KafkaConnection final : public Connection {
   KafkaTopics topics_;
   std::string topic_;  ///< of the last row
   std::string last_error_;
+  std::size_t set_bytes_max_ = 1'000'000;  ///< the lesser of batch.size and message.max.bytes
   bool login_failed_ = false;
+  bool is_broken_ = false;
+  bool is_closing_ = false;
   std::size_t outstanding_ = 0;
   Result<void> outcome_;  ///< of the current write
 };
