@@ -91,6 +91,18 @@ Json content(std::string_view media, const Json& schema) {
   return Json::object({{std::string(media), Json::object({{"schema", schema}})}});
 }
 
+/// Errors that the HTTP server finds, such as a malformed query or too many failed logins, are plain text.
+Json error_answer(std::string_view shape) {
+  const Json media = Json::object({{"application/json", Json::object({{"schema", of_type(shape)}})},
+                                   {"text/plain", Json::object({{"schema", of_type("string")}})}});
+  return Json::object({{"description", "An error"}, {"content", media}});
+}
+
+/// The response of a route that has a media type of its own, and no envelope.
+Json media_content(std::string_view media) {
+  return content(media.substr(0, media.find(';')), of_type(media == "application/json" ? "any" : "string"));
+}
+
 Json v5_data(const Endpoint& endpoint) {
   if (endpoint.meta == Meta::nodes) return of_type(endpoint.data);
   const Members members = {{"data", of_type(endpoint.data)}, {"meta", meta_schema(endpoint.meta)}};
@@ -103,16 +115,12 @@ Json v5_data(const Endpoint& endpoint) {
 Json v5_answers_of(const Endpoint& endpoint) {
   Members success = {{"description", endpoint.help}};
   if (!endpoint.data.empty()) success.emplace_back("content", content("application/json", v5_data(endpoint)));
-  if (!endpoint.media.empty())
-    success.emplace_back("content",
-                         content(endpoint.media.substr(0, endpoint.media.find(';')), of_type("string")));
+  if (!endpoint.media.empty()) success.emplace_back("content", media_content(endpoint.media));
   Members answers;
   answers.emplace_back(std::to_string(success.size() > 1 ? endpoint.status : 204), Json::object(success));
   for (const unsigned other : endpoint.other_statuses)
     answers.emplace_back(std::to_string(other), Json::object(success));
-  answers.emplace_back("default",
-                       Json::object({{"description", "An error"},
-                                     {"content", content("application/json", of_type("V5Error"))}}));
+  answers.emplace_back("default", error_answer("V5Error"));
   return Json::object(answers);
 }
 
@@ -126,15 +134,14 @@ Json body_content(const Endpoint& endpoint) {
 
 Json answers_of(const Endpoint& endpoint) {
   if (endpoint.v5) return v5_answers_of(endpoint);
-  Json schema = endpoint.media.empty() ? envelope(endpoint) : of_type("string");
-  if (endpoint.media == "application/json") schema = of_type("any");
-  const std::string_view media = endpoint.media.empty() ? "application/json" : endpoint.media;
-  Members answers = {{"200", Json::object({{"description", endpoint.help},
-                                           {"content", content(media.substr(0, media.find(';')), schema)}})}};
+  const Json success = endpoint.media.empty() ? content("application/json", envelope(endpoint))
+                                              : media_content(endpoint.media);
+  Members answers = {{"200", Json::object({{"description", endpoint.help}, {"content", success}})}};
   if (endpoint.credentials != Credentials::none)
     answers.emplace_back("401", Json::object({{"description", "Missing or invalid credentials"}}));
   if (!endpoint.open_to_viewers())
     answers.emplace_back("403", Json::object({{"description", "Requires the administrator role"}}));
+  answers.emplace_back("default", error_answer("Failure"));
   return Json::object(answers);
 }
 
