@@ -450,6 +450,18 @@ export const en = {
   "users.keysHelp": "Credentials for the management API (HTTP Basic authentication).",
   "users.usernamesHelp": "MQTT clients that authenticate by username and password.",
   "users.clientidsHelp": "MQTT clients that authenticate by client ID and password.",
+  "device.generate": "Leave empty to generate one.",
+  "device.added": "Device added",
+  "device.passwordOnce": "Copy it now. It cannot be shown again.",
+  "device.passwordChosen": "The one that you entered",
+  "device.certificateNames": "Names in the certificates",
+  "device.addressHelp": "Behind a load balancer or NAT, use its address instead.",
+  "device.noListener": "No MQTT listener is running.",
+  "device.caHelp":
+    "For TLS, the device needs the certificate of the CA that issued the listener's certificate. If meshmq init created the cluster, that is ca.pem in its output directory.",
+  "device.topicsHelp":
+    "The ACL decides which topics the device may use. This is the ACL file; stored rules, backends and settings can override it.",
+  "device.allRules": "Show all ACL rules",
   "users.tags": "Description",
   "users.secret": "Secret",
   "users.secretShow": "Show",
@@ -483,7 +495,11 @@ export const en = {
 
   "backups.help":
     "The files below are exports on this node. They have the cluster's users, ACL rules, bans, API keys, settings and retained messages, but no sessions or queued messages. Exports of EMQ X 4.1 to 4.4 can also be imported.",
-  "backups.write": "Create backup",
+  "backups.full": "Full backup",
+  "backups.fullHelp":
+    "A full backup includes sessions and queued messages. It cannot be taken from the dashboard. Run this on any node, with a new or empty directory; clients stay connected.",
+  "backups.exports": "Exports",
+  "backups.write": "Create export",
   "backups.upload": "Upload",
   "backups.import": "Import",
   "backups.importHelp":
@@ -494,7 +510,7 @@ export const en = {
   "backups.change.replace": "Replace in {section} ({count})",
   "backups.change.keep": "Keep in {section} ({count})",
   "backups.age": "The last full backup was taken {age} ago.",
-  "backups.never": "Sessions and queues have never been backed up. Run meshmq_ctl data backup.",
+  "backups.never": "Sessions and queues have never been backed up.",
   "backups.deleteHelp": "The file {name} will be deleted.",
   "backups.noJson": "{name} is not a JSON file.",
   "backups.report": "Imported from {name}",

@@ -33,6 +33,10 @@ export const enPolicy = {
   "policy.found": "No longer allowed on {node}: {clients} clients and {subscriptions} subscriptions.",
   "policy.preview":
     "On {node}, these rules would cut off {clients} clients and {subscriptions} subscriptions; {unchecked} could not be checked.",
+  "policy.previewLimit":
+    "Saving first checks connected clients and their subscriptions. It does not check publishing: a mistyped topic can silence devices without a warning.",
+  "policy.incomplete": "The preview is incomplete, so the rules have not been saved.",
+  "policy.retry": "Try again",
   "policy.saveAnyway": "Save anyway",
   "policy.revoke": "Revoke access",
   "policy.revokeHelp": "These clients are disconnected and these subscriptions are removed, on all nodes.",

@@ -15,6 +15,13 @@ export const enQueues = {
   "queues.max_shard_message_bytes": "Maximum size",
   "queues.overflow": "When full",
   "queues.dead_letter_overflow": "When the dead letters are full",
+  "limits.drops": "{label}: {limit} is less than the {held} stored now. The oldest messages will be deleted.",
+  "limits.refuses":
+    "{label}: {limit} is less than the {held} stored now. The queue will be full, and refuse publishers.",
+  "limits.expires":
+    "{label}: the oldest message is {held} old. All messages older than {limit} will be deleted.",
+  "limits.unknown": "{label}: “{limit}” could not be compared with what is stored. Messages may be deleted.",
+  "limits.deadLetters": "{label}: {limit} also applies to the dead letters ({n}), which may be deleted.",
   "blocking.title": "Blocking records",
   "blocking.help": "Failing records that hold up their keys: {n}.",
   "blocking.retry": "Retry now",

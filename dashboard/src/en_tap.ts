@@ -12,6 +12,7 @@ export const enTap = {
   "tree.select": "Select a topic to see its value and history.",
   "tree.messages": "Messages seen",
   "tree.rate": "Rate",
+  "tree.sortByRate": "Sort by rate",
   "tree.history": "Recent values",
   "tree.earlier": "Before watching began",
   "tree.narrow": "Watch only this branch",

@@ -3,6 +3,9 @@
 import { bytes } from "./format";
 import type { Translate } from "./i18n";
 
+const FIELDS = { count: 50, depth: 4 };
+const INDENT_MAX = 16;
+
 export interface Payload {
   payload?: string;
   payload_size: number;
@@ -26,4 +29,40 @@ export function payloadText(message: Payload, t: Translate): string {
   const truncated = content.length < message.payload_size;
   const text = new TextDecoder().decode(content, { stream: truncated });
   return (/\ufffd|[^\P{Cc}\s]/u.test(text) ? `0x ${hex(content)}` : text) + (truncated ? "…" : "");
+}
+
+function parsedJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The numbers in a payload, by the path of their JSON field; the empty path is the whole payload. */
+export function numbersIn(text: string): Map<string, number> {
+  const numbers = new Map<string, number>();
+  const visit = (value: unknown, keys: string[]) => {
+    if (numbers.size >= FIELDS.count || keys.length > FIELDS.depth) return;
+    if (typeof value === "number" && Number.isFinite(value)) numbers.set(keys.join("."), value);
+    if (typeof value !== "object" || value === null) return;
+    for (const [key, member] of Object.entries(value)) visit(member, [...keys, key]);
+  };
+  // JSON does not allow leading zeros, which meters send.
+  visit(/^-?\d+(\.\d+)?\s*$/.test(text) ? Number(text) : parsedJson(text), []);
+  return numbers;
+}
+
+/** Indents JSON, and returns other text as it is. Only white space changes: JSON.stringify would round long IDs. */
+export function indented(text: string): string {
+  if (typeof parsedJson(text) !== "object") return text;
+  let depth = 0;
+  const newLine = () => `\n${"  ".repeat(Math.min(depth, INDENT_MAX))}`;
+  return text.replace(/"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
+    if (token === "{" || token === "[") depth += 1;
+    if (token === "{" || token === "[" || token === ",") return token + newLine();
+    if (token !== "}" && token !== "]") return token === ":" ? ": " : token.trim();
+    depth -= 1;
+    return newLine() + token;
+  });
 }

@@ -31,6 +31,10 @@ export const zhPolicy = {
   "policy.found": "{node} 上不再被允许：{clients} 个客户端和 {subscriptions} 个订阅。",
   "policy.preview":
     "在 {node} 上，这些规则将切断 {clients} 个客户端和 {subscriptions} 个订阅；另有 {unchecked} 个无法检查。",
+  "policy.previewLimit":
+    "保存前会检查已连接的客户端及其订阅，但不检查发布：主题写错可能使设备的消息被拒绝，且没有任何警告。",
+  "policy.incomplete": "预览不完整，因此规则尚未保存。",
+  "policy.retry": "重试",
   "policy.saveAnyway": "仍然保存",
   "policy.revoke": "撤销访问",
   "policy.revokeHelp": "将在所有节点上断开这些客户端并删除这些订阅。",

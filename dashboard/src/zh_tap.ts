@@ -12,6 +12,7 @@ export const zhTap = {
   "tree.select": "选择一个主题以查看其值和历史。",
   "tree.messages": "已观察的消息",
   "tree.rate": "速率",
+  "tree.sortByRate": "按速率排序",
   "tree.history": "最近的值",
   "tree.earlier": "开始监视之前",
   "tree.narrow": "仅监视此分支",

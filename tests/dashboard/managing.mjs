@@ -159,7 +159,7 @@ export const managing = {
 
   async "writes a backup and takes it in"({ page, browser, hand }) {
     await browser.go("/backups");
-    await hand.button("Create backup").click();
+    await hand.button("Create export").click();
     const file = hand.row(".json");
     await file.waitFor();
     const [saved] = await Promise.all([

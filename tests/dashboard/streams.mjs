@@ -61,7 +61,8 @@ await run({
     await page.getByRole("link", { name: "Streams" }).click();
     await hand.button("Edit", hand.row("hall/#")).click();
     await hand.field("Maximum messages").fill("3");
-    await hand.confirm("Save");
+    await hand.button("Save").click();
+    await hand.confirm("Save anyway");
     await hand.row("hall/#").getByText("3", { exact: true }).waitFor();
     await browser.inspect("streams");
     await hand.button("Delete", hand.row("hall/#")).click();

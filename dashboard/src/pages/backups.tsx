@@ -1,4 +1,4 @@
-// What the cluster holds besides messages on their way, as files of the node that serves this page.
+// The age of the last full backup, and the exports on the node that serves this page.
 
 import { Button, FileButton } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
@@ -57,28 +57,33 @@ export function Backups() {
       save(new Blob([JSON.stringify(data.file)], { type: "application/json" }), filename);
     });
   return (
-    <Page
-      title={t("nav.backups")}
-      aside={
-        <div className="row">
-          <FileButton accept="application/json,.json" onChange={(file) => void upload(file)}>
-            {(props) => (
-              <Button variant="default" {...props}>
-                {t("backups.upload")}
-              </Button>
-            )}
-          </FileButton>
-          <Button loading={busy} onClick={() => act(() => post("data/export"))}>
-            {t("backups.write")}
-          </Button>
+    <Page title={t("nav.backups")}>
+      <Card title={t("backups.full")}>
+        <div className="stack">
+          <LastBackup />
+          <span className="hint">{t("backups.fullHelp")}</span>
+          <pre className="code">sudo meshmq_ctl data backup meshmq-backup</pre>
         </div>
-      }
-    >
-      <LastBackup />
+      </Card>
+      <div className="row">
+        <h2 className="card-title" style={{ flex: 1 }}>
+          {t("backups.exports")}
+        </h2>
+        <FileButton accept="application/json,.json" onChange={(file) => void upload(file)}>
+          {(props) => (
+            <Button variant="default" {...props}>
+              {t("backups.upload")}
+            </Button>
+          )}
+        </FileButton>
+        <Button loading={busy} onClick={() => act(() => post("data/export"))}>
+          {t("backups.write")}
+        </Button>
+      </div>
       <span className="hint">{t("backups.help")}</span>
       {taken && <Report {...taken} />}
       <DataTable
-        label={t("nav.backups")}
+        label={t("backups.exports")}
         rows={found.data?.data}
         error={found.error}
         rowKey={(row) => row.filename}

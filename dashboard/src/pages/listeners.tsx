@@ -55,12 +55,12 @@ export function ListenersOf({ node }: { node: string }) {
           title: t("listeners.address"),
           sort: (row) => row.listen_on,
           cell: (row) => (
-            <>
+            <div>
               <span className="mono">{row.listen_on}</span>
               {row.certificates?.map((file) => (
                 <Certificate key={file.key} file={file} />
               ))}
-            </>
+            </div>
           ),
         },
         {

@@ -14,6 +14,7 @@ import { RoleSelect, useAdministrators } from "../parts/roles";
 import { DataTable } from "../parts/table";
 import { useLocalUsername, useViewer } from "../session";
 import type { Application } from "../types";
+import { DeviceForm, DeviceSummary, type NewDevice } from "./add_device";
 import { UserImport } from "./user_import";
 
 /** Refusals are shown in the form. */
@@ -298,6 +299,7 @@ function ClientUsers({ by }: { by: "username" | "clientid" }) {
   const keys = [[target]];
   const list = useList<ClientUser>(target, target, { configured: "true", details: "true" });
   const { act } = useAct(keys);
+  const [added, setAdded] = useState<NewDevice | null>(null);
   const label: TextKey = by === "username" ? "login.username" : "clients.clientid";
   const password: Field = { name: "password", label: "login.password", secret: "new" };
   return (
@@ -309,15 +311,21 @@ function ClientUsers({ by }: { by: "username" | "clientid" }) {
           <FormButton label={t("import.title")} variant="default">
             {() => <UserImport target={target} />}
           </FormButton>
-          <AskButton
-            label={t("common.add")}
-            keys={keys}
-            onSubmit={(values) => post(target, values)}
-            fields={[{ name: by, label }, password]}
-          />
+          <FormButton label={t("common.add")}>
+            {(close) => (
+              <DeviceForm
+                by={by}
+                done={(device) => {
+                  setAdded(device);
+                  close();
+                }}
+              />
+            )}
+          </FormButton>
         </>
       }
     >
+      {added && <DeviceSummary by={by} device={added} close={() => setAdded(null)} />}
       <TextInput
         maw={320}
         label={t("acl.search")}

@@ -15,7 +15,7 @@ export interface Series {
 
 const HEIGHT = 170;
 /** Seconds that are shown at first; more when there is more. */
-const SPAN = { least: 120, step: 60 };
+const SPAN = { least: 120, step: 60, leastFitted: 20 };
 const DAY_S = 86_400;
 
 function variable(name: string): string {
@@ -25,8 +25,9 @@ function variable(name: string): string {
 /** Whole numbers between the lines. */
 const steps = Array.from({ length: 13 }, (_, power) => [1, 2, 5].map((digit) => digit * 10 ** power)).flat();
 
-function span(times: number[]): number {
+function span(times: number[], fitted: boolean): number {
   const seconds = (times.at(-1) ?? 0) - (times[0] ?? 0);
+  if (fitted) return Math.max(SPAN.leastFitted, seconds);
   return Math.max(SPAN.least, Math.ceil(seconds / SPAN.step) * SPAN.step);
 }
 
@@ -43,11 +44,17 @@ function isolated(plot: uPlot, series: number): number[] {
   return values.flatMap((known, at) => (known && !values[at - 1] && !values[at + 1] ? [at] : []));
 }
 
+/** In pixels. uPlot first calls this without labels. */
+function labelWidth(_: uPlot, labels: string[] | null): number {
+  return 20 + 7 * Math.max(2, ...(labels ?? []).map((label) => label.length));
+}
+
 function options(
   width: number,
   series: Series[],
   format: (value: number) => string,
   seconds: () => number,
+  fitted: boolean,
 ): uPlot.Options {
   const dimmed = variable("--mantine-color-dimmed");
   const grid = { stroke: variable("--line"), width: 1 };
@@ -60,7 +67,7 @@ function options(
     padding: [10, 26, 0, 0],
     scales: {
       x: { time: true, range: (_, __, last) => [last - seconds(), last] },
-      y: { range: (_, min, max) => [Math.min(0, min * 1.15), Math.max(4, max * 1.15)] },
+      y: fitted ? {} : { range: (_, min, max) => [Math.min(0, min * 1.15), Math.max(4, max * 1.15)] },
     },
     axes: [
       {
@@ -72,7 +79,12 @@ function options(
         values: (plot, ticks) =>
           ticks.map((at) => (at > (plot.scales.x?.max ?? at) ? "" : tickLabel(at, seconds()))),
       },
-      { ...axis, grid, incrs: steps, size: 52, values: (_, ticks) => ticks.map(format) },
+      {
+        ...axis,
+        grid,
+        ...(fitted ? { size: labelWidth } : { incrs: steps, size: 52 }),
+        values: (_, ticks) => ticks.map(format),
+      },
     ],
     series: [
       {},
@@ -82,7 +94,7 @@ function options(
           label: one.label,
           stroke: color,
           width: 1.75,
-          fill: `${color}1f`,
+          ...(fitted ? {} : { fill: `${color}1f` }),
           points: { show: false, filter: isolated },
         };
       }),
@@ -95,11 +107,14 @@ export function Chart({
   times,
   series,
   format = compact,
+  fitted = false,
 }: {
   label: string;
   times: number[];
   series: Series[];
   format?: (value: number) => string;
+  /** For measurements: both axes fit the data. Otherwise the chart shows counts, from zero. */
+  fitted?: boolean;
 }) {
   const holder = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
@@ -117,9 +132,9 @@ export function Chart({
     const element = holder.current;
     if (!element) return;
     const now = newest.current;
-    const seconds = () => span(newest.current.times);
+    const seconds = () => span(newest.current.times, fitted);
     plot.current = new uPlot(
-      options(element.clientWidth || 300, now.series, now.format, seconds),
+      options(element.clientWidth || 300, now.series, now.format, seconds, fitted),
       now.data,
       element,
     );
@@ -132,7 +147,7 @@ export function Chart({
       plot.current?.destroy();
       plot.current = null;
     };
-  }, [scheme, names]);
+  }, [scheme, names, fitted]);
 
   useEffect(() => {
     plot.current?.setData(data);

@@ -12,6 +12,7 @@ export const PASSWORD_MIN = 8;
 export interface Field {
   name: string;
   label: TextKey;
+  help?: TextKey;
   /** A password: the one that holds, or the next one. */
   secret?: "current" | "new";
   optional?: boolean;
@@ -68,6 +69,7 @@ export function FieldsForm({
           <Input
             key={field.name}
             label={t(field.label)}
+            description={field.help && t(field.help)}
             autoComplete={field.autoComplete ?? (field.secret ? `${field.secret}-password` : "off")}
             autoFocus={index === 0}
             data-autofocus={index === 0 || undefined}

@@ -7,9 +7,9 @@ import { callOwn } from "../../api";
 import { useText } from "../../i18n";
 import { Card, ErrorNote, Form, Loading } from "../../parts/basics";
 import { useLeaveGuard } from "../../parts/unsaved";
-import type { AccessFindings, ConfigChange } from "../../types";
+import type { ConfigChange } from "../../types";
 import { useOutcome } from "../policy/outcome";
-import { cutsOff, Preview } from "../policy/preview";
+import { type AccessPreview, isIncomplete, needsConsent, Preview, requestPreview } from "../policy/preview";
 
 const asValue = (text: string) =>
   `base64:${btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""))}`;
@@ -25,20 +25,19 @@ export function AclFile() {
   const rules = draft ?? data?.rules ?? "";
   const isEdited = draft !== null && draft !== data?.rules;
   useLeaveGuard(isEdited);
-  const [preview, setPreview] = useState<{ rules: string; nodes: AccessFindings[] } | null>(null);
+  const [asked, setAsked] = useState<{ rules: string; preview: AccessPreview } | null>(null);
   const [isChecking, setChecking] = useState(false);
-  const warned = preview?.rules === rules ? preview.nodes : null;
-  const submit = async () => {
-    if (!warned) {
-      setChecking(true);
-      const command = ["conf", "acl", "set", rules];
-      // Saving reports invalid rules itself, and an older node has no preview.
-      const nodes = await callOwn<AccessFindings[]>("POST", "access/preview", { command }).catch(() => []);
-      setChecking(false);
-      if (nodes.some(cutsOff)) return setPreview({ rules, nodes });
-    }
-    setPreview(null);
+  const warned = asked?.rules === rules ? asked.preview : null;
+  const saveRules = async () => {
+    setAsked(null);
     await save(() => callOwn<ConfigChange[]>("PUT", "access/acl_file", { rules }));
+  };
+  const saveIfHarmless = async () => {
+    setChecking(true);
+    const preview = await requestPreview(["conf", "acl", "set", rules]);
+    setChecking(false);
+    if (needsConsent(preview)) setAsked({ rules, preview });
+    else await saveRules();
   };
   if (!data) return error ? <ErrorNote error={error} /> : <Loading />;
   return (
@@ -47,7 +46,7 @@ export function AclFile() {
         submit={warned ? t("policy.saveAnyway") : t("common.save")}
         busy={busy || isChecking}
         disabled={!isEdited}
-        onSubmit={() => void submit()}
+        onSubmit={() => void (warned ? saveRules() : saveIfHarmless())}
       >
         <Textarea
           label={t("policy.rules")}
@@ -67,7 +66,18 @@ export function AclFile() {
         >
           {t("policy.test")}
         </Button>
-        {warned && <Preview nodes={warned} />}
+        <span className="hint">{t("policy.previewLimit")}</span>
+        {warned && <Preview preview={warned} />}
+        {warned && isIncomplete(warned) && (
+          <Button
+            variant="default"
+            style={{ alignSelf: "flex-end" }}
+            disabled={isChecking}
+            onClick={() => void saveIfHarmless()}
+          >
+            {t("policy.retry")}
+          </Button>
+        )}
         {notes}
       </Form>
     </Card>

@@ -126,7 +126,7 @@ function RuleForm({
     id: stored?.id ?? "",
     description: stored?.description ?? "",
     rawsql: stored?.rawsql ?? 'SELECT *\nFROM "t/#"',
-    dialect: stored?.dialect ?? 4,
+    dialect: stored?.dialect ?? 5,
     on_action_failed: stored?.on_action_failed ?? "continue",
   });
   const [actions, setActions] = useState<Draft[]>(stored?.actions ?? []);

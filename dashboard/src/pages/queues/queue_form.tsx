@@ -3,6 +3,7 @@ import { useState } from "react";
 import { callV5, path } from "../../api";
 import { useText } from "../../i18n";
 import { Form, useAct } from "../../parts/basics";
+import { useLoweredLimits } from "../../parts/lowered_limits";
 import type { Queue } from "../../types";
 
 const MAIN = ["name", "topic_filter", "dispatch_strategy", "max_shard_message_bytes", "overflow"] as const;
@@ -29,11 +30,13 @@ export function QueueForm({ queue, done }: { queue?: Queue; done: () => void }) 
   const { act, busy } = useAct([["queues"]]);
   const [edits, setEdits] = useState<Partial<Record<Field, string>>>({});
   const values = { ...queue, ...queue?.limits, ...edits };
+  const target = queue ? path("queue", queue.name) : "queues";
+  const lowered = useLoweredLimits(target, queue, edits, values.overflow === "drop_oldest");
   const submit = async () => {
+    if (!(await lowered.mayProceed())) return;
     const given = Object.fromEntries(Object.entries(edits).filter(([, value]) => queue || value !== ""));
     const { max_shard_message_count, max_shard_message_bytes, ...rest } = given;
     const body = { ...rest, limits: { max_shard_message_count, max_shard_message_bytes } };
-    const target = queue ? path("queue", queue.name) : "queues";
     if (await act(() => callV5(queue ? "PUT" : "POST", target, { body }))) done();
   };
   const inputOf = (field: Field) => {
@@ -54,9 +57,9 @@ export function QueueForm({ queue, done }: { queue?: Queue; done: () => void }) 
   };
   return (
     <Form
-      submit={t("common.save")}
+      submit={lowered.submitLabel}
       onSubmit={submit}
-      busy={busy}
+      busy={busy || lowered.checking}
       disabled={!values.name || !values.topic_filter}
     >
       {MAIN.map(inputOf)}
@@ -64,6 +67,7 @@ export function QueueForm({ queue, done }: { queue?: Queue; done: () => void }) 
         <summary>{t("params.advanced")}</summary>
         <div className="stack">{ADVANCED.map(inputOf)}</div>
       </details>
+      {lowered.notes}
     </Form>
   );
 }

@@ -2,11 +2,12 @@
 
 import { useQuery } from "@tanstack/react-query";
 import { type Answer, callV5, path } from "../../api";
+import type { Reading } from "../../parts/value_chart";
+import { numbersIn } from "../../payload";
 import type { Stream, StreamMessage, StreamPage } from "../../types";
 
 /** Only the newest messages of a range are kept. */
 const KEPT = { messages: 10_000, payloadLength: 4096 };
-const FIELDS = { count: 50, depth: 4 };
 
 export function useStreams() {
   return useQuery({
@@ -34,32 +35,13 @@ export function unusedName(filter: string, streams: Stream[]): string {
   return name;
 }
 
-export interface PastMessage extends StreamMessage {
-  /** The payload's numbers, by the path of their JSON field; the empty path is the whole payload. */
-  numbers: Map<string, number>;
-}
+export type PastMessage = StreamMessage & Reading;
 
 interface Past {
   messages: PastMessage[];
   total: number;
   next: number;
   loading: boolean;
-}
-
-function numbersIn({ payload, payload_encoding }: StreamMessage): Map<string, number> {
-  const numbers = new Map<string, number>();
-  const visit = (value: unknown, keys: string[]) => {
-    if (numbers.size >= FIELDS.count || keys.length > FIELDS.depth) return;
-    if (typeof value === "number" && Number.isFinite(value)) numbers.set(keys.join("."), value);
-    if (typeof value !== "object" || value === null) return;
-    for (const [key, member] of Object.entries(value)) visit(member, [...keys, key]);
-  };
-  try {
-    if (payload_encoding === "plain") visit(JSON.parse(payload), []);
-  } catch {
-    // Other text has no numbers to chart.
-  }
-  return numbers;
 }
 
 function shortened(payload: string): string {
@@ -82,7 +64,8 @@ export function usePast(stream: string, topic: string, since: string) {
       const added = page.data.map((one) => ({
         ...one,
         payload: shortened(one.payload),
-        numbers: numbersIn(one),
+        seconds: one.ts / 1e6,
+        numbers: numbersIn(one.payload_encoding === "plain" ? one.payload : ""),
       }));
       return {
         messages: [...(known?.messages ?? []), ...added].slice(-KEPT.messages),

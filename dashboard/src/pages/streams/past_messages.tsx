@@ -1,46 +1,16 @@
 // The past messages of a topic or filter in one stream, with a chart if they have numbers.
 
 import { Button, Select } from "@mantine/core";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { count, moment } from "../../format";
 import { useText } from "../../i18n";
 import { ErrorNote, Loading, Name } from "../../parts/basics";
-import { Chart } from "../../parts/chart";
+import { ValueChart } from "../../parts/value_chart";
 import { decode, hex } from "../../payload";
 import { type PastMessage, usePast } from "./model";
 
 const SPANS = ["1h", "6h", "24h", "7d"] as const;
 const LISTED = { first: 10, more: 50 };
-
-function NumberChart({ messages }: { messages: PastMessage[] }) {
-  const t = useText();
-  const [chosen, setChosen] = useState<string | null>(null);
-  const fields = [...new Set(messages.slice(-20).flatMap((one) => [...one.numbers.keys()]))];
-  const field = chosen ?? fields[0];
-  if (field === undefined) return null;
-  const labelOf = (name: string) => name || t("streams.value");
-  const points = messages.filter((one) => one.numbers.has(field));
-  const values = points.map((one) => one.numbers.get(field) ?? Number.NaN);
-  return (
-    <>
-      {fields.length > 1 && (
-        <Select
-          label={t("streams.field")}
-          allowDeselect={false}
-          data={fields.map((value) => ({ value, label: labelOf(value) }))}
-          value={field}
-          onChange={setChosen}
-        />
-      )}
-      <Chart
-        label={t("streams.chart")}
-        times={points.map(({ ts }) => ts / 1e6)}
-        series={[{ label: labelOf(field), values, color: 1 }]}
-        format={String}
-      />
-    </>
-  );
-}
 
 function textOf({ payload, payload_encoding }: PastMessage): string {
   if (payload_encoding === "plain") return payload;
@@ -74,7 +44,16 @@ function MessageList({ messages, withTopics }: { messages: PastMessage[]; withTo
   );
 }
 
-export function PastMessages({ stream, filter }: { stream: string; filter: string }) {
+/** `children` appear between the chart and the list. */
+export function PastMessages({
+  stream,
+  filter,
+  children,
+}: {
+  stream: string;
+  filter: string;
+  children?: ReactNode;
+}) {
   const t = useText();
   const [since, setSince] = useState("-1h");
   const { data, error } = usePast(stream, filter, since);
@@ -90,9 +69,10 @@ export function PastMessages({ stream, filter }: { stream: string; filter: strin
         onChange={(value) => value && setSince(value)}
       />
       {error ? <ErrorNote error={error} /> : (!data || data.loading) && <Loading />}
+      {data && isTopic && <ValueChart label={t("streams.chart")} readings={data.messages} />}
+      {children}
       {data && (
         <>
-          {isTopic && <NumberChart messages={data.messages} />}
           <span className="hint">
             {t(data.total > data.messages.length ? "streams.newest" : "streams.total", {
               n: count(data.total),

@@ -7,6 +7,7 @@ import { bytes, count, moment } from "../../format";
 import { useText } from "../../i18n";
 import { ConfirmButton, Form, FormButton, Page, Tag, useAct } from "../../parts/basics";
 import { Mono } from "../../parts/links";
+import { useLoweredLimits } from "../../parts/lowered_limits";
 import { DataTable } from "../../parts/table";
 import type { Stream } from "../../types";
 import { useStreams } from "./model";
@@ -26,18 +27,20 @@ function StreamForm({ stream, done }: { stream?: Stream; done: () => void }) {
   const { act, busy } = useAct([["streams"]]);
   const [edits, setEdits] = useState<Partial<Record<(typeof FIELDS)[number], string>>>({});
   const values = { ...stream, ...stream?.limits, ...edits };
+  const target = stream ? path("stream", stream.name) : "streams";
+  const lowered = useLoweredLimits(target, stream, edits, true);
   const submit = async () => {
+    if (!(await lowered.mayProceed())) return;
     const given = Object.fromEntries(Object.entries(edits).filter(([, value]) => stream || value !== ""));
     const { max_shard_message_count, max_shard_message_bytes, ...rest } = given;
     const body = { ...rest, limits: { max_shard_message_count, max_shard_message_bytes } };
-    const target = stream ? path("stream", stream.name) : "streams";
     if (await act(() => callV5(stream ? "PUT" : "POST", target, { body }))) done();
   };
   return (
     <Form
-      submit={t("common.save")}
+      submit={lowered.submitLabel}
       onSubmit={submit}
-      busy={busy}
+      busy={busy || lowered.checking}
       disabled={!values.name || !values.topic_filter}
     >
       {FIELDS.map((field) => {
@@ -53,6 +56,7 @@ function StreamForm({ stream, done }: { stream?: Stream; done: () => void }) {
           />
         );
       })}
+      {lowered.notes}
     </Form>
   );
 }

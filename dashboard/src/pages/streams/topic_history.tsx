@@ -1,21 +1,24 @@
-// For the topic tree: the history of a topic or branch, or the button that starts keeping it.
+// For the topic tree: the stream that keeps a topic or branch, or the button that starts keeping it.
 
 import { callV5 } from "../../api";
 import { useText } from "../../i18n";
 import { ActButton, useAct } from "../../parts/basics";
 import { useViewer } from "../../session";
 import { covers, unusedName, useStreams } from "./model";
-import { PastMessages } from "./past_messages";
 
-/** `filter` is what is shown, and `branch` what a new stream would keep. */
-export function TopicHistory({ filter, branch }: { filter: string; branch: string }) {
-  const t = useText();
+/** `canKeep`: no stream covers `filter`, and one could. */
+export function useStreamOf(filter: string) {
   const viewer = useViewer();
   const { data: streams } = useStreams();
-  const { act, busy } = useAct([["streams"]]);
-  if (!streams || viewer || filter.startsWith("$")) return null;
+  if (!streams || viewer || filter.startsWith("$")) return { stream: undefined, canKeep: false };
   const stream = streams.find((one) => covers(one.topic_filter, filter));
-  if (stream) return <PastMessages stream={stream.name} filter={filter} />;
+  return { stream, canKeep: !stream };
+}
+
+export function KeepHistory({ branch }: { branch: string }) {
+  const t = useText();
+  const { data: streams = [] } = useStreams();
+  const { act, busy } = useAct([["streams"]]);
   // One stray click must not put all traffic on disk.
   if (branch === "#") return null;
   const body = { name: unusedName(branch, streams), topic_filter: branch };

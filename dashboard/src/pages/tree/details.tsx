@@ -2,17 +2,19 @@
 
 import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { clientPage } from "../../address";
 import { get, path } from "../../api";
 import { bytes, clock, compact, count, moment } from "../../format";
 import { useText } from "../../i18n";
 import { Card, Name, Pairs } from "../../parts/basics";
-import { Chart } from "../../parts/chart";
-import { isTruncated, payloadText } from "../../payload";
+import { ValueChart } from "../../parts/value_chart";
+import { indented, isTruncated, numbersIn, payloadText } from "../../payload";
 import type { Message } from "../../tap";
 import type { RetainedMessage } from "../../types";
-import { TopicHistory } from "../streams/topic_history";
+import { PastMessages } from "../streams/past_messages";
+import { KeepHistory, useStreamOf } from "../streams/topic_history";
 import type { TopicTree } from "./model";
 
 const LISTED_MAX = 8;
@@ -35,7 +37,7 @@ function LastMessage({ message }: { message: Message }) {
   return (
     <>
       <pre className="code" tabIndex={0}>
-        {payloadText((preview && whole.data?.data) || message, t)}
+        {indented(payloadText((preview && whole.data?.data) || message, t))}
       </pre>
       <Pairs
         items={[
@@ -50,24 +52,25 @@ function LastMessage({ message }: { message: Message }) {
   );
 }
 
-/** A chart of numbers, or a list of anything else. */
-function History({ messages }: { messages: Message[] }) {
+/** The values since the topic was selected: a chart above `children`, and a list of other values below. */
+function RecentMessages({ messages, children }: { messages: Message[]; children: ReactNode }) {
   const t = useText();
   const live = messages
-    .flatMap(({ at, ...rest }) => (at ? [{ at, ...rest }] : []))
+    .flatMap((one) => (one.at ? [{ at: one.at, text: payloadText(one, t) }] : []))
     .sort((a, b) => a.at - b.at);
-  if (live.length < 2) return null;
   const label = t("tree.history");
-  if (live.every((one) => /^-?\d+(\.\d+)?\s*$/.test(payloadText(one, t)))) {
-    const values = live.map((one) => Number(payloadText(one, t)));
-    const times = live.map(({ at }) => at / 1000);
-    return <Chart label={label} times={times} series={[{ label, values, color: 1 }]} format={String} />;
-  }
+  const readings = live.map(({ at, text }) => ({ seconds: at / 1000, numbers: numbersIn(text) }));
   const newest = live.slice(-LISTED_MAX).reverse();
   return (
     <>
-      <h3 className="card-title">{label}</h3>
-      <Pairs items={newest.map((one) => [clock(one.at), payloadText(one, t).slice(0, 200)])} />
+      {live.length > 1 && <ValueChart label={label} readings={readings} />}
+      {children}
+      {live.length > 1 && !readings.every(({ numbers }) => numbers.has("")) && (
+        <>
+          <h3 className="card-title">{label}</h3>
+          <Pairs items={newest.map(({ at, text }) => [clock(at), text.slice(0, 200)])} />
+        </>
+      )}
     </>
   );
 }
@@ -84,25 +87,37 @@ export function Details({
   const t = useText();
   const node = tree.selected ?? tree.root;
   const branch = tree.selected ? `${node.topic}/#` : filter;
+  const shown = node.last ? node.topic : branch;
+  const { stream, canKeep } = useStreamOf(shown);
+  const present = (
+    <>
+      {node.last && <LastMessage message={node.last} />}
+      <Pairs
+        items={[
+          [t("tree.messages"), count(node.messages)],
+          [t("tree.rate"), `${compact(tree.rate(node))}/s`],
+        ]}
+      />
+      {tree.selected ? (
+        <Button variant="default" onClick={() => watch(branch)}>
+          {t("tree.narrow")}
+        </Button>
+      ) : (
+        <span className="hint">{t("tree.select")}</span>
+      )}
+    </>
+  );
   return (
     <Card title={tree.selected ? <Name>{node.topic || t("tree.emptyLevel")}</Name> : t("tree.all")}>
       <div className="stack" key={node.topic}>
-        {node.last && <LastMessage message={node.last} />}
-        <Pairs
-          items={[
-            [t("tree.messages"), count(node.messages)],
-            [t("tree.rate"), `${compact(tree.rate(node))}/s`],
-          ]}
-        />
-        <History messages={tree.history} />
-        {tree.selected ? (
-          <Button variant="default" onClick={() => watch(branch)}>
-            {t("tree.narrow")}
-          </Button>
+        {stream ? (
+          <PastMessages stream={stream.name} filter={shown}>
+            {present}
+          </PastMessages>
         ) : (
-          <span className="hint">{t("tree.select")}</span>
+          <RecentMessages messages={tree.history}>{present}</RecentMessages>
         )}
-        <TopicHistory filter={node.last ? node.topic : branch} branch={branch} />
+        {canKeep && <KeepHistory branch={branch} />}
       </div>
     </Card>
   );

@@ -66,6 +66,14 @@ export class TopicNode {
   }
 }
 
+/** Most topics of a large tree are silent, so only the others are sorted. */
+function busiestFirst(nodes: TopicNode[]): TopicNode[] {
+  return nodes
+    .filter((node) => node.messagesInWindow > 0)
+    .sort((a, b) => b.messagesInWindow - a.messagesInWindow)
+    .concat(nodes.filter((node) => node.messagesInWindow <= 0));
+}
+
 export class TopicTree {
   readonly root = new TopicNode("", "");
   /** New topics are then counted for their nearest branch. */
@@ -73,6 +81,8 @@ export class TopicTree {
   selected: TopicNode | undefined;
   /** Of the selected topic, oldest first. */
   history: Message[] = [];
+
+  sortsByRate = false;
 
   private size = 0;
   private window: { seconds: number; counts: [TopicNode, number][] }[] = [];
@@ -93,6 +103,7 @@ export class TopicTree {
       this.windowSeconds -= this.window[0].seconds;
       this.window.shift();
     }
+    if (this.sortsByRate) this.listed = undefined;
   }
 
   addRetained(messages: Message[]): void {
@@ -114,18 +125,24 @@ export class TopicTree {
     this.listed = undefined;
   }
 
+  toggleOrder(): void {
+    this.sortsByRate = !this.sortsByRate;
+    this.listed = undefined;
+  }
+
   /** The expanded part of the tree, or all topics that contain `search`. */
   rows(search: string): TopicNode[] {
     if (this.listed?.search === search) return this.listed.rows;
     const wanted = search.toLowerCase();
     const rows: TopicNode[] = [];
+    const ordered = (nodes: TopicNode[]) => (this.sortsByRate ? busiestFirst(nodes) : nodes);
     const visit = (node: TopicNode) => {
       if (!search || node.last?.topic.toLowerCase().includes(wanted)) rows.push(node);
-      if (node.isBranch && (search || node.expanded)) node.children().forEach(visit);
+      if (node.isBranch && (search || node.expanded)) ordered(node.children()).forEach(visit);
     };
-    this.root.children().forEach(visit);
-    this.listed = { search, rows };
-    return rows;
+    ordered(this.root.children()).forEach(visit);
+    this.listed = { search, rows: search ? ordered(rows) : rows };
+    return this.listed.rows;
   }
 
   /** Returns the node that the message counts for. */

@@ -16,9 +16,17 @@ interface Props {
   tree: TopicTree;
   search: string;
   changed: () => void;
+  topicClicked: () => void;
 }
 
-function Row({ tree, search, changed, node, index }: Props & { node: TopicNode; index: number }) {
+function Row({
+  tree,
+  search,
+  changed,
+  topicClicked,
+  node,
+  index,
+}: Props & { node: TopicNode; index: number }) {
   const t = useText();
   const foldable = node.isBranch && !search;
   const level = search ? 1 : node.depth;
@@ -38,6 +46,7 @@ function Row({ tree, search, changed, node, index }: Props & { node: TopicNode; 
       onClick={() => {
         tree.select(node);
         if (foldable) tree.toggle(node);
+        else topicClicked();
         changed();
       }}
     >

@@ -3,7 +3,8 @@
 import "./tree.css";
 import { Button, TextInput } from "@mantine/core";
 import { useDebouncedValue, useForceUpdate } from "@mantine/hooks";
-import { useState } from "react";
+import { ArrowDown, ChevronsUpDown } from "lucide-react";
+import { useRef, useState } from "react";
 import { count } from "../../format";
 import { useText } from "../../i18n";
 import { Card, ErrorNote, Note, Page } from "../../parts/basics";
@@ -36,6 +37,14 @@ function LiveTree({
     tree.addRetained(messages);
     changed();
   });
+  const details = useRef<HTMLDivElement>(null);
+  // On a narrow screen, the details are below the tree.
+  const revealDetails = () => {
+    const element = details.current;
+    if (element && element.offsetWidth === element.parentElement?.offsetWidth)
+      requestAnimationFrame(() => element.scrollIntoView());
+  };
+  const SortIcon = tree.sortsByRate ? ArrowDown : ChevronsUpDown;
   if (!status.open && status.error) return <ErrorNote error={status.error} />;
   const total = t(retained.state === "loading" ? "tree.loading" : "tree.total", {
     n: count(tree.root.topics),
@@ -47,14 +56,30 @@ function LiveTree({
       {(tree.full || retained.state === "truncated") && <Note tone="warn">{t("tree.full")}</Note>}
       <div className="grid-tree">
         <Card flush title={<Mono>{filter}</Mono>} hint={total}>
-          <div className="tree-head" aria-hidden>
-            <span>{t("tree.columns")}</span>
-            <span className="tree-figure">{t("nav.topics")}</span>
-            <span className="tree-figure">{t("tree.rate")}</span>
+          <div className="tree-head">
+            <span aria-hidden>{t("tree.columns")}</span>
+            <span aria-hidden className="tree-figure">
+              {t("nav.topics")}
+            </span>
+            <button
+              type="button"
+              className="tree-figure tree-sort"
+              aria-label={t("tree.sortByRate")}
+              aria-pressed={tree.sortsByRate}
+              onClick={() => {
+                tree.toggleOrder();
+                changed();
+              }}
+            >
+              {t("tree.rate")}
+              <SortIcon size={12} aria-hidden />
+            </button>
           </div>
-          <Rows key={search} tree={tree} search={search} changed={changed} />
+          <Rows key={search} tree={tree} search={search} changed={changed} topicClicked={revealDetails} />
         </Card>
-        <Details tree={tree} filter={filter} watch={watch} />
+        <div ref={details} className="tree-details">
+          <Details tree={tree} filter={filter} watch={watch} />
+        </div>
       </div>
     </>
   );
