@@ -64,6 +64,12 @@ meshmq_sim_test(small_links FIXED 934 OPTIONS --combined --with small_links)
 meshmq_sim_test(late_import FIXED 1081 OPTIONS --combined)
 meshmq_sim_test(rare_failures FIXED 2837 4516 7147 8774 9314 11156 12280 13900 15208 15575 16207 19256 OPTIONS --combined)
 meshmq_sim_test(unconfirmed_moves FIXED 5880 7905 11289 14648 16847 17997 OPTIONS --combined)
+# No script reaches this mark, so a seed guards it. If the random draws change, find another that reaches it.
+if(NOT MESHMQ_SANITIZE)
+  meshmq_test(NAME sim.unsubscribe_survives_merge COMMAND meshmq_sim --combined --seed 5880 --verbose)
+  set_tests_properties(sim.unsubscribe_survives_merge PROPERTIES LABELS sim TIMEOUT 300
+                       PASS_REGULAR_EXPRESSION "mark. a merge leaves out a subscription")
+endif()
 meshmq_sim_test(documented_exceptions FIXED 688 2404 5931 7103 16291 OPTIONS --combined)
 meshmq_sim_test(hooked_rules SEEDS 200 OPTIONS --combined --with hooks,republish,qos2,wills)
 meshmq_sim_test(long_wait SEEDS 200 OPTIONS --combined --with long_wait)
