@@ -101,7 +101,7 @@ class Connecting {
   void keep_will(Session& session, const Channel& channel, const mqtt::Will& will, Now now);
   /// The final topic of a message published to `topic`, possibly after a delay.
   std::string_view end_of(std::string_view topic) const;
-  /// nullptr if this client's topics need no translation.
+  /// Gives the session the mountpoint and topic aliases of this connection. A Suspension stays.
   void replace_view(Session& session, const Channel& channel, std::uint16_t topic_alias_max);
   /// Everything except Session Present. `assigned_client_id`: empty if the client supplied an id.
   static mqtt::Connack make_connack(const Config& config, const mqtt::Connect& packet,
