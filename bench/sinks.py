@@ -4,8 +4,8 @@
 usage: sinks.py [--rounds N] [--seconds N] [--messages N] [--bin DIRECTORY] [--out FILE]
 
 One node with shipped settings (the session's queue limit is lifted); QoS 1 messages of 200 bytes of JSON. The rows take
-turns, so that background load affects them alike. Needs root, PostgreSQL, InfluxDB, kcat, mosquitto and paho-mqtt.
-Updates RESULTS.md.
+turns, so that background load affects them alike. Needs root, PostgreSQL, InfluxDB, mosquitto and paho-mqtt.
+Installs Apache Kafka, and runs one broker. Updates RESULTS.md.
 """
 
 import argparse
@@ -27,6 +27,7 @@ from collections.abc import Callable
 
 from backlog import subscribe_and_leave
 from brokers import Broker, MeshNode, Mosquitto, free_port, wait_until
+from kafka_cluster import KafkaCluster
 from report import Report, add_out, place
 from restart import ROOT, connect, packet, publish_all, text
 
@@ -121,8 +122,10 @@ def start_servers(stack: contextlib.ExitStack, root: pathlib.Path) -> dict[str, 
     env |= {"INFLUXDB_HTTP_BIND_ADDRESS": influx, "INFLUXDB_BIND_ADDRESS": f"127.0.0.1:{free_port()}"}
     env |= {"INFLUXDB_REPORTING_DISABLED": "true", "INFLUXDB_HTTP_LOG_ENABLED": "false"}
     stack.enter_context(Program(root / "influx", ["/usr/bin/influxd", "run", "-config", "/dev/null"], env))
-    mock = ["kcat", "-P", "-b", "127.0.0.1:1", "-t", "unused", "-X", "test.mock.num.brokers=1"]
-    kafka = stack.enter_context(Program(root / "kafka", mock))
+    kafka = stack.enter_context(contextlib.closing(KafkaCluster(root / "kafka", 1, free_port)))
+    kafka.format()
+    kafka.start()
+    kafka.call("create", topic="plant", replicas=[[1]] * 4, config={})
     tools, data = glob.glob("/usr/lib/postgresql/*/bin")[0], str(root / "pg")
     as_postgres = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"]
     subprocess.run(["install", "-d", "-o", "postgres", data], check=True)
@@ -136,7 +139,7 @@ def start_servers(stack: contextlib.ExitStack, root: pathlib.Path) -> dict[str, 
     urllib.request.urlopen(f"http://{influx}/query", b"q=create+database+mqtt").close()
     far = stack.enter_context(Mosquitto(root / "far"))
     return {"influx": f"http://{influx}", "postgres": f"127.0.0.1:{postgres}", "far": f"127.0.0.1:{far.port}",
-            "kafka": re.findall(r"with (\S+:\d+)\n", kafka.log_path.read_text())[0]}
+            "kafka": kafka.servers()}
 
 
 def sink_settings(kind: str, config: dict[str, str], action: str, params: dict[str, str]) -> dict[str, object]:
@@ -155,7 +158,7 @@ def node_settings(at: dict[str, str]) -> dict[str, dict[str, object]]:
         BASELINE: {"zone.external.max_mqueue_len": 0},
         "rule and InfluxDB": sink_settings("influxdb", influx, "data_to_influxdb", point),
         "rule and PostgreSQL": sink_settings("backend_pgsql", database, "data_to_pgsql", {"sql": insert}),
-        "rule and Kafka (mock)": sink_settings("bridge_kafka", kafka, "data_to_kafka", {"topic": "plant"}),
+        "rule and Kafka": sink_settings("bridge_kafka", kafka, "data_to_kafka", {"topic": "plant"}),
         "bridge": {"bridge.mqtt.out.address": at["far"], "bridge.mqtt.out.forwards": "plant/#"},
     }
 
