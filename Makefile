@@ -21,7 +21,7 @@ WITH_KUBERNETES = PATH="$(abspath $(KUBE_BIN)):$$PATH" MESHMQ_BIN=$(abspath $(BI
 .PHONY: help deps node-deps build package package-test run check test cluster sim chaos fuzz fuzzers bench format lint clean
 .PHONY: test-asan test-tsan test-release kubernetes-tools chart-test kubernetes-test manifest upgrade-test
 .PHONY: image-test package-deps test-deps test-all distro-test coverage rolling-upgrade-test released-tests docs model
-.PHONY: test-exhaustive unit
+.PHONY: test-exhaustive test-interop unit
 
 help:
 	@echo "Build and run"
@@ -36,7 +36,8 @@ help:
 	@echo "  make check            unit tests and the checks of style and documentation"
 	@echo "  make test             unit and end-to-end tests and a short simulation, on the build of make run"
 	@echo "  make test-exhaustive  the end-to-end suites with every variant of a feature"
-	@echo "  make test-all         test, test-exhaustive, test-release, test-asan and test-tsan"
+	@echo "  make test-interop     Apache Kafka, client libraries, Home Assistant and more (needs micromamba)"
+	@echo "  make test-all         test, test-exhaustive, test-interop, test-release, test-asan and test-tsan"
 	@echo "  make test-asan        unit and end-to-end tests under AddressSanitizer and UBSan"
 	@echo "  make test-tsan        tests of the threaded parts under ThreadSanitizer"
 	@echo "  make test-release     all modes of the simulator, and instruction budgets"
@@ -140,13 +141,17 @@ test-exhaustive: test-deps
 	@cmake --build --preset release
 	@cd build/release && $(CTEST) -j$(TEST_JOBS) -L exhaustive
 
+# The suites install their counterparts. INTEROP='kafka:MainPath clients' selects suites, and classes or cases in them.
+test-interop: test-deps build
+	@MESHMQ_BIN=$(abspath $(BIN)) tests/interop/run.sh $(INTEROP)
+
 unit: deps
 	@test -f build/dev/build.ninja || cmake --preset dev >/dev/null
 	@cmake --build --preset dev --target $(MODULE)_test
 	@cd build/dev && $(CTEST) -R '^unit.$(MODULE)$$'
 
 test-all:
-	@$(MAKE) --no-print-directory -j1 test test-exhaustive test-release test-asan test-tsan
+	@$(MAKE) --no-print-directory -j1 test test-exhaustive test-interop test-release test-asan test-tsan
 
 test-asan: deps
 	@cmake --preset asan >/dev/null

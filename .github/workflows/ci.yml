@@ -30,6 +30,7 @@ jobs:
           - lint docs
           - test STRICT=1
           - test-exhaustive STRICT=1
+          - test-interop
           - test-release STRICT=1
           - test-asan STRICT=1
           - test-tsan STRICT=1
