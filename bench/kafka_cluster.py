@@ -62,7 +62,7 @@ class KafkaCluster:
     def servers(self, listener: str = "PLAINTEXT") -> str:
         return ",".join(self.addresses[listener].values())
 
-    def run(self, name: str, *words: object, **options: object) -> subprocess.Popen:
+    def run(self, name: str, *words: object, **options: Any) -> subprocess.Popen:
         with open(self.directory / f"{name}.log", "a") as log:
             return self.spawn([*self.java, *map(str, words)], text=True, **{"stdout": log, "stderr": log, **options})
 
