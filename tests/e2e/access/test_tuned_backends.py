@@ -25,7 +25,9 @@ class OneTimePasswords(BackendTest):
         self.assertEqual(len(self.service.asked("/login")), 1)
 
     def test_tuning_repeats_no_login_but_a_new_url_does(self):
-        self.start({"auth.revocation": "enforce", "auth.http.auth_req.url": self.url + "/login"})
+        self.start({"auth.revocation": "enforce"})
+        self.node.ctl("conf", "apply", f"auth.http.auth_req.url={self.url}/login")
+        time.sleep(REVIEW_TIME)
         self.log_in()
         for setting in ("pool_size=16", "timeout=9s", f"acl_req.url={self.url}/acl", "acl_req.method=get",
                         "auth_req.method=post"):
