@@ -38,7 +38,7 @@ class PluginOrder(SceneTest):
 
     def test_an_option_belongs_to_the_plugin_that_was_named_last(self):
         text = LOAD_USERS + LOAD_RULES + listener("r", "u") + "plugin_opt_password_file /fewer\n"
-        self.assertIn("/fewer", translate(self.scene, text).stdout)
+        self.assertIn("/fewer", translate(self.scene, text).stderr)
 
 
 if __name__ == "__main__":
