@@ -98,7 +98,7 @@ void add_attributes(Seeds& seeds) {
   const broker::Config zone;
   broker::Session session;
   session.zone = &zone;
-  session.is_enforced = true;
+  session.access.apply(broker::AccessEvent::enforcement_applied);
   session.ensure_suspension().filters = {{"t/#", 1}};
   session.ensure_stream_state().epochs = {{1, 2}};
   seeds.add("cluster_wire", "\x0D" + broker::encode_attributes(session));
