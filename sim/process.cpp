@@ -368,7 +368,8 @@ void Process::dial(const std::string& node) {
 
 void Process::ask_provider() {
   after(static_cast<Micros>(random_.below(1_s)), [this] {
-    with_control([this](node::Control& control, Now now) { control.discovered(universe_.discover(), now); });
+    with_control(
+        [this](node::Control& control, Now now) { control.discovered(universe_.discover(name()), now); });
   });
 }
 

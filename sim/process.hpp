@@ -56,7 +56,7 @@ class Universe {
   virtual void operation_done(const std::string& node, node::OperationId operation,
                               const Result<void>& result) = 0;
   /// What a provider of discovery tells this node now.
-  virtual Result<cluster::Discovered> discover() = 0;
+  virtual Result<cluster::Discovered> discover(const std::string& node) = 0;
   virtual void log(const std::string& node, LogLevel level, std::string_view text) = 0;
   virtual void mark(const std::string& /*node*/, const CoverageMark&) {}
   virtual bool traces() const { return false; }

@@ -33,7 +33,7 @@ class Scenario : public Universe {
     return disks_.try_emplace(node, scheduler, random_).first->second;
   }
   void operation_done(const std::string&, node::OperationId, const Result<void>&) override {}
-  Result<cluster::Discovered> discover() override { return cluster::Discovered{}; }
+  Result<cluster::Discovered> discover(const std::string&) override { return cluster::Discovered{}; }
   void log(const std::string& node, LogLevel level, std::string_view text) override;
   bool traces() const override { return verbose_; }
 

@@ -37,7 +37,12 @@ void Simulation::operation_done(const std::string& node, node::OperationId opera
        (result ? "ok" : result.error().message));
 }
 
-Result<cluster::Discovered> Simulation::discover() {
+Result<cluster::Discovered> Simulation::discover(const std::string& node) {
+  if (grows()) {
+    std::vector<std::string> seeds = names_;
+    seeds.resize(original_nodes());
+    return cluster::Discovered{.nodes = std::ranges::count(seeds, node) != 0 ? seeds : names_, .fixed = true};
+  }
   if (random_.percent(10)) return fail(Errc::unreachable, "the provider is down");
   cluster::Discovered found;
   for (const std::string& name : names_) {
@@ -101,8 +106,9 @@ void Simulation::build() {
 
 void Simulation::gather() {
   if (options_.discovery) {
-    for (const std::string& node : names_) {
-      scheduler.at(static_cast<Micros>(random_.below(500'000)), [this, node] { start_node(node); });
+    for (std::size_t i = 0; i < names_.size(); ++i) {
+      const Micros delay = grows() && i < original_nodes() ? 15_s : 0;
+      scheduler.at(delay + static_cast<Micros>(random_.below(500'000)), [this, i] { start_node(names_[i]); });
     }
     return;
   }

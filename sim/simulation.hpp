@@ -69,7 +69,7 @@ class Simulation final : public Universe {
   }
   void operation_done(const std::string& node, node::OperationId operation,
                       const Result<void>& result) override;
-  Result<cluster::Discovered> discover() override;
+  Result<cluster::Discovered> discover(const std::string& node) override;
   void log(const std::string& node, LogLevel level, std::string_view text) override;
 
  private:
@@ -114,6 +114,9 @@ class Simulation final : public Universe {
 
   void build();
   void gather();
+  /// With discovery: the first nodes list only each other, and start after those that were added to them.
+  bool grows() const { return seed_ % 3 == 0; }
+  std::size_t original_nodes() const { return 1 + seed_ % 2; }
   void add_client(const std::string& id);
   void add_members();
   void act_as_member(SimClient& client, std::uint64_t dice);

@@ -26,7 +26,7 @@ Openings::~Openings() {
   processes_.clear();
 }
 
-Result<cluster::Discovered> Openings::discover() {
+Result<cluster::Discovered> Openings::discover(const std::string&) {
   cluster::Discovered found;
   if (finds_others_) found.nodes = names_;
   return found;

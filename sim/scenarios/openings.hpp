@@ -26,7 +26,7 @@ class Openings final : public Scenario {
   ~Openings() override;
 
   Outcome run();
-  Result<cluster::Discovered> discover() override;
+  Result<cluster::Discovered> discover(const std::string& node) override;
 
  private:
   struct Opened {

@@ -1,6 +1,8 @@
 #include "cluster/cluster.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 #include <utility>
 
 #include "base/hash.hpp"
@@ -21,6 +23,14 @@ void forget_empty_marks(Membership& membership) {
       record.stamp = {record.stamp.time - 1, node + std::string(MemberRecord::stopped_mark)};
   }
   if (records != membership.records()) membership.adopt(membership.id(), records);
+}
+
+/// The founder's record has no stamp until it stops. Those of the other members date from their joins.
+WallMillis formation_time(const MemberRecords& records) {
+  std::set<std::uint64_t> times;
+  for (const auto& [node, record] : records) times.insert(record.stamp.time);
+  if (times.size() < 2 || *times.begin() != 0) return 0;
+  return static_cast<WallMillis>(*std::next(times.begin()) >> 16);
 }
 
 Membership restore_or_found(std::string_view image, const std::string& self, std::uint64_t seed,
@@ -199,7 +209,10 @@ void Cluster::meet_other_cluster(const std::string& node, const wire::Hello& hel
 }
 
 Meeting Cluster::meeting(const wire::Hello& hello) const {
-  Meeting result{.cluster = hello.cluster, .open = hello.open};
+  Meeting result{.cluster = hello.cluster,
+                 .open = hello.open,
+                 .formed_at = formation_time(hello.records),
+                 .seeds = hello.seeds};
   for (const auto& [name, record] : hello.records) {
     if (record.is_member()) ++result.members;
   }

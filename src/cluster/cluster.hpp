@@ -103,6 +103,8 @@ class Cluster {
   void join_found(OperationId operation, const std::string& node, Now now) {
     joining_.join(operation, node, Joining::Proof::none, now);
   }
+  /// Later handshakes tell the other node that discovery looks for these nodes only.
+  void announce_seeds(std::vector<std::string> seeds) { world_.seeds = std::move(seeds); }
   /// Removes this node from its cluster, as an operator would.
   void stay_out();
 

@@ -27,7 +27,7 @@ Result<std::unique_ptr<Provider>> make_static_provider(boost::asio::io_context& 
 
 void StaticSeeds::ask() {
   boost::asio::post(io_, [weak = std::weak_ptr<OnAnswer>(on_answer_), seeds = seeds_] {
-    if (const auto on_answer = weak.lock()) (*on_answer)(Discovered{.nodes = seeds});
+    if (const auto on_answer = weak.lock()) (*on_answer)(Discovered{.nodes = seeds, .fixed = true});
   });
 }
 

@@ -64,6 +64,12 @@ void Mesh::Impl::begin_handshake(const IncomingPtr& incoming) {
 void Mesh::Impl::secure(const IncomingPtr& incoming) {
   incoming->wire->secure(options_.tls->accept(), [self = shared_from_this(), incoming](error_code error) {
     if (self->stopped_ || !self->incoming_.contains(incoming->caller)) return;
+    // Of two nodes that dial each other, one hangs up. A caller without TLS is recognized by what it sends.
+    if (error == boost::asio::error::eof || error == boost::asio::error::connection_reset) {
+      self->forget(*incoming);
+      incoming->wire->close();
+      return self->log_.debug("{} closed the connection during the TLS handshake", incoming->from);
+    }
     if (error) return self->refused(incoming);
     self->begin_handshake(incoming);
     self->read_handshake(incoming);

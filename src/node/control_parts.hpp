@@ -136,12 +136,12 @@ struct ControlParts {
   AccessAdmin access;
   DynamicSecurity dynsec{access, tables, writer, ports, log};
   Admissions admissions;
-  JoinConflicts join_conflicts{cluster, tables, durable, access, log};
   Watches watches;
   Wills wills;
   StoredWills stored_wills;
   Evacuation evacuation;
   DiscoveryDriver discovery;
+  JoinConflicts join_conflicts{cluster, discovery.machine(), tables, durable, access, log};
   QuotaRelay quotas{config, ports};
   EvictionAlarm evictions{alarms, log};
   PeerAlarms peer_alarms{cluster, alarms, log};

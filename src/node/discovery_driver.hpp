@@ -12,6 +12,7 @@
 #include "base/time.hpp"
 #include "cluster/cluster.hpp"
 #include "cluster/discovery/discovery.hpp"
+#include "cluster/members/quorum.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/ports.hpp"
@@ -36,7 +37,10 @@ class DiscoveryDriver final : public ControlPart, public cluster::DiscoveryPorts
   void met(const std::string& node, const cluster::Meeting& meeting) {
     meetings_.emplace_back(node, meeting);
   }
-  void answer(const Result<cluster::Discovered>& found, Now now) { discovery_.answer(found, now); }
+  void answer(const Result<cluster::Discovered>& found, Now now) {
+    if (found && found->fixed) cluster_.announce_seeds(found->nodes);
+    discovery_.answer(found, now);
+  }
   cluster::DiscoveryStatus status() const { return discovery_.status(); }
   const cluster::Discovery& machine() const { return discovery_; }
   bool has_searched() const { return discovery_.has_searched(); }
@@ -54,6 +58,7 @@ class DiscoveryDriver final : public ControlPart, public cluster::DiscoveryPorts
   void probe(const std::string& node) override { cluster_.probe(node, tick_); }
   void join(const std::string& node) override { cluster_.join_found(operation, node, tick_); }
   void stay_out() override { cluster_.stay_out(); }
+  bool is_paused() const override { return !cluster_.quorum().active(); }
 
   ControlPorts& ports_;
   cluster::Cluster& cluster_;

@@ -81,6 +81,7 @@ std::string Opening::not_ready_reason() const {
   if (evacuation_.status().what == Shedding::evacuation) return "the node is being evacuated";
   if (evacuation_.refuses_clients()) return "the node is shedding clients to rebalance the cluster";
   if (!rejected_.empty()) return rejected_;
+  if (const std::string& why = discovery_.machine().separation(); !why.empty()) return why;
   if (std::string copy = copy_notice(); !copy.empty()) return copy;
   if (cluster_.contact().is_impostor()) return "another node with this name is in the cluster";
   if (membership.was_removed() || (membership.stays_out() && config_.discovery.enabled()))

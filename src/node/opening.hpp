@@ -25,7 +25,8 @@ namespace meshmq::node {
 ///
 /// A node that its peers or discovery have refused by then, and that has reached no member, opens its
 /// listeners but is not ready: it would be a second broker behind the same load balancer. A node that has
-/// been ready stays so and raises alarms. Thread rule: one owner.
+/// been ready stays so and raises alarms, unless it fails to join the cluster that it was added to. Thread
+/// rule: one owner.
 class Opening final : public ControlPart {
  public:
   Opening(const Config& config, cluster::Cluster& cluster, const Restoring& restoring,

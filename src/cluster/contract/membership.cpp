@@ -106,6 +106,13 @@ void Membership::set_stopped_empty(Stamp stamp) {
   set(self_, MemberStatus::member, records_.at(self_).term, std::move(stamp));
 }
 
+void Membership::set_renamed(const std::string& former) {
+  if (!is_member(former) || was_stopped(former)) return;
+  const MemberRecord& record = records_.at(former);
+  set(former, MemberStatus::member, record.term,
+      {record.stamp.time + 1, self_ + std::string(MemberRecord::renamed_mark)});
+}
+
 bool Membership::merge(const MemberRecords& records) {
   bool changed = false;
   for (const auto& [name, incoming] : records) {

@@ -34,9 +34,12 @@ struct MemberRecord {
   static constexpr std::string_view stopped_mark = " (stopped)";
   /// The same for a node that has no session left.
   static constexpr std::string_view empty_mark = " (empty) (stopped)";
+  /// The suffix for the former name of a renamed node, whose vote has passed to its new name.
+  static constexpr std::string_view renamed_mark = " (renamed)";
 
   bool is_member() const { return status == MemberStatus::member; }
   bool was_stopped() const { return stamp.writer.ends_with(stopped_mark); }
+  bool was_renamed() const { return stamp.writer.ends_with(renamed_mark); }
   friend bool operator==(const MemberRecord&, const MemberRecord&) = default;
 };
 using MemberRecords = std::map<std::string, MemberRecord>;
@@ -82,6 +85,9 @@ class Membership {
   /// Records that this node is shutting down gracefully, or is running again.
   void set_stopped(bool stopped, Stamp stamp);
   void set_stopped_empty(Stamp stamp);
+  /// Takes the vote from a former name of this node. Any change of its record that is not known here
+  /// prevails.
+  void set_renamed(const std::string& former);
   /// Returns true if anything changed.
   bool merge(const MemberRecords& records);
 

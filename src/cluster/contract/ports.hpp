@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/result.hpp"
+#include "base/time.hpp"
 #include "cluster/contract/link_error.hpp"
 #include "cluster/contract/membership.hpp"
 #include "cluster/contract/operation_id.hpp"
@@ -22,6 +24,10 @@ struct Meeting {
   std::size_t members = 0;
   bool open = true;         ///< no operator has removed it, so discovery may join it
   bool removed_me = false;  ///< its cluster lists this node as removed
+  /// When its cluster got a second member. 0: unknown, because it is alone or its founder has restarted.
+  WallMillis formed_at = 0;
+  /// Its cluster.static.seeds. Empty with other kinds of discovery, and from versions before 0.6.
+  std::vector<std::string> seeds{};
 };
 
 class ClusterPorts {

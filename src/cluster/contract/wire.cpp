@@ -129,8 +129,10 @@ struct Encoder {
     wire::write(w, f.records);
     w.u8(f.open ? 1 : 0);
     w.u64(f.features);
-    if (f.sent_at != 0 || !f.rack.empty()) w.u64(static_cast<std::uint64_t>(f.sent_at));
-    if (!f.rack.empty()) w.bytes16(f.rack);
+    const bool has_rack = !f.rack.empty() || !f.seeds.empty();
+    if (f.sent_at != 0 || has_rack) w.u64(static_cast<std::uint64_t>(f.sent_at));
+    if (has_rack) w.bytes16(f.rack);
+    if (!f.seeds.empty()) write(w, f.seeds);
   }
   void operator()(const View& f) const {
     w.u64(f.cluster.value);
@@ -340,9 +342,11 @@ void read(ByteReader& r, Hello& f) {
   f.features = r.u64();
   if (r.ok() && !r.at_end()) f.sent_at = r.time();
   if (!r.ok()) return;
-  // Trailing bytes that are not a rack are skipped like any unknown field.
+  // Trailing bytes that are not a rack and seeds are skipped like any unknown field.
   ByteReader rest(r.rest());
   f.rack = rest.bytes16();
+  f.seeds = read_names(rest);
+  if (!rest.ok()) f.seeds.clear();
 }
 void read(ByteReader& r, View& f) {
   f.cluster = ClusterId(r.u64());

@@ -91,6 +91,8 @@ struct Hello {
   std::uint64_t features = wire::features;
   WallMillis sent_at = 0;  ///< by the sender's clock; 0: not sent
   std::string rack{};      ///< node.rack
+  /// cluster.static.seeds; empty with any other kind of discovery.
+  std::vector<std::string> seeds{};
 
   /// Whether both sides share a version. If not, only the two version numbers are meaningful.
   [[nodiscard]] bool is_understood() const {

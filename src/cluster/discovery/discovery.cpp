@@ -23,6 +23,8 @@ constexpr Duration join_timeout = std::chrono::seconds(3);
 /// A shorter provider failure raises no alarm, because the DNS records of a new cluster take a moment to
 /// appear.
 constexpr Duration provider_grace = std::chrono::seconds(15);
+/// Clusters that find each other merge well within this time, unless discovery runs less often.
+constexpr Duration merge_grace = std::chrono::seconds(20);
 
 /// The order of clusters that all nodes agree on, best first.
 auto rank(std::size_t members, ClusterId id) {
@@ -55,6 +57,7 @@ void Discovery::answer(const Result<Discovered>& found, Now now) {
   rejection_.clear();
   if (std::exchange(told_error_, false)) log_.info("Discovery by {} has recovered", settings_.provider);
   if (found->valid > Duration(0)) next_ask_ = now.mono + found->valid;
+  fixed_ = found->fixed;
   std::map<std::string, Candidate> fresh;
   for (const std::string& node : found->nodes) {
     if (node == membership_.self()) continue;
@@ -89,19 +92,24 @@ void Discovery::look_for_self(const Discovered& found, Now now) {
 void Discovery::met(const std::string& node, const Meeting& meeting, Now now) {
   // A node may connect before the provider's first response lists it, and sends no second Hello while it is
   // linked.
-  if (answered_ == 0 || candidates_.contains(node)) candidates_[node] = {meeting, now.mono};
+  if (answered_ != 0 && !candidates_.contains(node)) return;
+  Candidate& candidate = candidates_[node];
+  const bool is_unchanged = candidate.meeting && candidate.meeting->cluster == meeting.cluster;
+  candidate = {meeting, now.mono, is_unchanged ? candidate.first_met : now.mono};
 }
 
 void Discovery::joined(const Result<void>& result, Now now) {
   const std::string node = std::exchange(joining_, {});
   // Two nodes that ask to join each other at once are both refused. A random delay breaks the tie.
   next_round_ = now.mono + std::chrono::milliseconds(300 + random_.below(1200));
+  separation_.clear();
   if (result) {
     settle();
     searched_ = true;
     return acted("joined " + node, now);
   }
   acted("could not join " + node + ": " + result.error().message, now);
+  if (node == original_) separation_ = "it is not in the cluster of its seeds, and " + action_;
   log_.info("Discovery by {}: {}", settings_.provider, action_);
 }
 
@@ -109,9 +117,11 @@ void Discovery::joined(const Result<void>& result, Now now) {
 
 void Discovery::tick(Now now) {
   if (!settings_.enabled()) return;
+  if (started_ == 0) started_ = now.wall;
   if (membership_.stays_out()) {
     if (std::exchange(out_, true)) return;
     candidates_.clear();
+    separation_.clear();
     in_round_ = false;
     ports_.withdraw();
     acted("does not rejoin: an operator removed this node; run `cluster join` to add it again", now);
@@ -167,6 +177,42 @@ bool Discovery::may_join(const std::string& node, const Meeting& meeting) const 
   return meeting.members > 1 || !membership_.is_removed(node);
 }
 
+/// A node in another cluster, which no operator has separated from this one.
+bool Discovery::is_stranger(const std::string& node, const Candidate& candidate) const {
+  return candidate.meeting && may_join(node, *candidate.meeting) && !candidate.meeting->removed_me &&
+         !membership_.records().contains(node);
+}
+
+bool Discovery::is_original(const Candidate& candidate, Now) const {
+  const std::vector<std::string>& seeds = candidate.meeting->seeds;
+  return !seeds.empty() &&
+         std::ranges::none_of(seeds, [this](const std::string& seed) { return membership_.is_member(seed); });
+}
+
+/// The seed announces no list, and has had time to join this cluster. It may also be a new node that waits
+/// for `cluster join`, so a node that started as a member among its seeds stays where it is.
+bool Discovery::is_presumed_original(const Candidate& candidate, Now now) const {
+  const auto is_seed = [this](const std::string& node) { return candidates_.contains(node); };
+  return candidate.meeting->seeds.empty() &&
+         now.mono - candidate.first_met >= settings_.interval + settings_.meet_wait && !ports_.is_paused() &&
+         std::ranges::none_of(members_at_start_, is_seed);
+}
+
+std::string Discovery::best_stranger(bool (Discovery::*test)(const Candidate&, Now) const, Now now) const {
+  if (!fixed_) return {};
+  std::string found;
+  auto best = rank(0, {});
+  for (const auto& [node, candidate] : candidates_) {
+    if (!is_fresh(candidate, now) || !is_stranger(node, candidate) || !(this->*test)(candidate, now))
+      continue;
+    if (const auto its = rank(candidate.meeting->members, candidate.meeting->cluster); its < best) {
+      best = its;
+      found = node;
+    }
+  }
+  return found;
+}
+
 void Discovery::decide(Now now) {
   in_round_ = false;
   const bool deadline_passed = !searched_ && membership_.alone() && join_deadline_ <= now.mono;
@@ -189,16 +235,31 @@ void Discovery::decide(Now now) {
       target = node;
     }
   }
-  if (target.empty()) {
-    settle();
-    searched_ = searched_ || !expects;
-    if (unknown_peers && membership_.others().empty()) next_round_ = now.mono + lonely_pause;
-    return;
+  if (!membership_.is_member(original_) && join_best(target, now)) return;
+  separation_.clear();
+  settle();
+  searched_ = searched_ || !expects;
+  if ((unknown_peers && membership_.alone()) || (expects && fixed_)) next_round_ = now.mono + lonely_pause;
+}
+
+bool Discovery::join_best(const std::string& by_rank, Now now) {
+  original_ = best_stranger(&Discovery::is_original, now);
+  if (!original_.empty()) {
+    precedence_ = JoinPrecedence::cluster;
+  } else if (!by_rank.empty()) {
+    const bool is_younger = candidates_.at(by_rank).meeting->formed_at > started_;
+    precedence_ = is_younger ? JoinPrecedence::later : JoinPrecedence::by_size;
+  } else {
+    original_ = best_stranger(&Discovery::is_presumed_original, now);
+    // Of two lone nodes, either may be the one in production.
+    precedence_ = membership_.alone() ? JoinPrecedence::by_size : JoinPrecedence::cluster;
   }
-  joining_ = target;
-  acted("joins " + target, now);
-  log_.info("Discovery by {}: joining {}", settings_.provider, target);
-  ports_.join(target);
+  joining_ = original_.empty() ? by_rank : original_;
+  if (joining_.empty()) return false;
+  acted("joins " + joining_, now);
+  log_.info("Discovery by {}: joining {}", settings_.provider, joining_);
+  ports_.join(joining_);
+  return true;
 }
 
 void Discovery::settle() {
@@ -245,7 +306,21 @@ std::string Discovery::alarm(Now now) const {
       text += (text.empty() ? "cannot link with discovered nodes: " : "; ") + node + ": " +
               std::string(to_string(*error));
   }
-  return text;
+  return text.empty() ? second_cluster(now) : text;
+}
+
+std::string Discovery::second_cluster(Now now) const {
+  if (!separation_.empty()) return separation_;
+  const Duration grace = merge_grace + settings_.interval;
+  for (const auto& [node, candidate] : candidates_) {
+    if (!is_stranger(node, candidate) || candidate.met - candidate.first_met < grace ||
+        now.mono - candidate.met > grace)
+      continue;
+    return "the discovered node " + node +
+           " stays in another cluster: run `meshmq_ctl cluster join` on the nodes that were added, or remove "
+           "it from cluster.discovery's source";
+  }
+  return {};
 }
 
 DiscoveryStatus Discovery::status() const {

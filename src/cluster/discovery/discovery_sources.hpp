@@ -91,6 +91,8 @@ struct Discovered {
   Duration valid{0};
   /// In a correct setup, the response lists every node, including this one.
   bool complete = false;
+  /// The list is a setting of this node, so the lists of other nodes may differ for good.
+  bool fixed = false;
 };
 
 /// The state of discovery, for operators.

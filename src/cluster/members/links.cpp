@@ -15,7 +15,8 @@ void Links::say_hello(const std::string& node) {
                                 .features = wire::features |
                                             (world_.settings.pause_minority ? wire::feature_quorum : 0),
                                 .sent_at = world_.clocks.wall(),
-                                .rack = world_.settings.rack});
+                                .rack = world_.settings.rack,
+                                .seeds = world_.seeds});
 }
 
 void Links::say_hello_to_all() {

@@ -63,6 +63,8 @@ bool Members::stand_up_for_self(Now now) {
   const MemberRecord record = w.membership.records().at(w.settings.self);
   if (record.is_member() && record.was_stopped() && !w.shutting_down && !w.settings.pause_minority)
     w.membership.set_stopped(false, w.stamp(now));
+  // The node that took this one's vote runs on a copy of its data.
+  if (record.is_member() && record.was_renamed()) w.membership.set_stopped(false, w.stamp(now));
   if (record.is_member()) return true;
   if (record.status == MemberStatus::cleaned) {
     w.log.warning("This node was removed by autoclean on {} while it was unreachable; it has rejoined",

@@ -24,7 +24,7 @@ std::set<std::string> voters_of(const MemberRecords& records) {
   std::set<std::string> voters;
   const MemberRecords::value_type* last = nullptr;
   for (const auto& item : records) {
-    if (!item.second.is_member()) continue;
+    if (!item.second.is_member() || item.second.was_renamed()) continue;
     if (!item.second.was_stopped()) voters.insert(item.first);
     if (last == nullptr || last->second.stamp < item.second.stamp) last = &item;
   }

@@ -16,7 +16,8 @@
 
 namespace meshmq::cluster {
 
-/// The members that have not stopped gracefully; if all have, the one that stopped last.
+/// The members that have not stopped gracefully; if all have, the one that stopped last. Former names do not
+/// vote.
 std::set<std::string> voters_of(const MemberRecords& records);
 
 /// A node is *active* while a majority of the voters renews its lease. Only links between active nodes are

@@ -145,8 +145,9 @@ struct World {
   SharedSync shared_sync;
   std::map<std::string, Peer> peers;
   std::vector<std::string> names_by_slot;
-  bool reached_member = false;   ///< since the start
-  bool stopped_dialing = false;  ///< see Contact::impostor_timeout
+  std::vector<std::string> seeds;  ///< for wire::Hello
+  bool reached_member = false;     ///< since the start
+  bool stopped_dialing = false;    ///< see Contact::impostor_timeout
   bool shutting_down = false;
   bool fenced = false;   ///< see Cluster::set_fenced()
   bool serving = false;  ///< startup is over, and clients are served

@@ -49,8 +49,10 @@ void JoinConflicts::follow_membership(Now now) {
   if (membership.alone()) return;
   // Earlier versions cannot read a BackdatedTime, and may discard such rows as deleted.
   const auto is_earlier = [](const auto& one) { return (one.second & cluster::wire::feature_binding) == 0; };
-  const bool yields =
-      was_alone && membership.others().size() > 1 && std::ranges::none_of(membership.features(), is_earlier);
+  const bool is_added = discovery_.precedence() == cluster::JoinPrecedence::by_size
+                            ? was_alone && membership.others().size() > 1
+                            : discovery_.precedence() == cluster::JoinPrecedence::cluster;
+  const bool yields = is_added && std::ranges::none_of(membership.features(), is_earlier);
   for (const auto& row : cluster::shared_tables) {
     if (!row.guards) continue;
     if (yields) backdate(row.table);

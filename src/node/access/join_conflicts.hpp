@@ -8,6 +8,7 @@
 
 #include "base/log.hpp"
 #include "cluster/cluster.hpp"
+#include "cluster/discovery/discovery.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/tables/durable_tables.hpp"
@@ -16,13 +17,19 @@
 namespace meshmq::node {
 
 /// Of two rows the later one wins, and that is usually the new node's. A lone node that joins several members
-/// therefore backdates its rows before any peer can request them. In
-/// other joins either side may be production, so the outcome is only reported. Thread rule: one owner.
+/// therefore backdates its rows before any peer can request them, unless discovery knows better
+/// (cluster::JoinPrecedence). In other joins either side may be production, so the outcome is only reported.
+/// Thread rule: one owner.
 class JoinConflicts final : public ControlPart {
  public:
-  JoinConflicts(const cluster::Cluster& cluster, SharedTables& tables, DurableTables& durable,
-                AccessAdmin& access, Logger log)
-      : cluster_(cluster), tables_(tables), durable_(durable), access_(access), log_(log) {}
+  JoinConflicts(const cluster::Cluster& cluster, const cluster::Discovery& discovery, SharedTables& tables,
+                DurableTables& durable, AccessAdmin& access, Logger log)
+      : cluster_(cluster),
+        discovery_(discovery),
+        tables_(tables),
+        durable_(durable),
+        access_(access),
+        log_(log) {}
 
   /// The entries that the last join has replaced here, and those that it has brought to the cluster.
   std::vector<std::string> warnings() const { return before_.empty() ? warnings_ : compare(); }
@@ -44,6 +51,7 @@ class JoinConflicts final : public ControlPart {
   std::vector<std::string> compare() const;
 
   const cluster::Cluster& cluster_;
+  const cluster::Discovery& discovery_;
   SharedTables& tables_;
   DurableTables& durable_;
   AccessAdmin& access_;

@@ -57,6 +57,7 @@ std::string renamed_membership(const std::string& image, const std::string& form
       when.time = std::max(when.time, record.stamp.time + 1);
   }
   result.join(name, std::move(when));
+  result.set_renamed(former);
   for (const auto& [node, bits] : before->features()) result.set_features(node, bits);
   result.set_stays_out(before->stays_out());
   if (before->was_removed()) result.set_was_removed();
