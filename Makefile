@@ -92,7 +92,7 @@ rolling-upgrade-test: test-deps build
 	@earlier=$(if $(EARLIER_BIN),$(abspath $(EARLIER_BIN)),$$(tools/build_release.sh $(FROM))) && \
 	  export PYTHONPATH=$(CURDIR)/tests/e2e MESHMQ_EARLIER_BIN=$$earlier MESHMQ_BIN=$(abspath $(BIN)) && \
 	  python3 tests/e2e/upgrades/test_upgrade_doctor.py && python3 tests/e2e/upgrades/test_upgrade_binding.py && \
-	  python3 tests/e2e/upgrades/test_upgrade_backup.py && \
+	  python3 tests/e2e/upgrades/test_upgrade_backup.py && python3 tests/e2e/upgrades/test_upgrade_retained.py && \
 	  python3 tests/e2e/upgrades/test_upgrade.py && python3 tests/e2e/upgrades/test_upgrade_sinks.py && \
 	  python3 tests/e2e/upgrades/test_upgrade_buffers.py && python3 tests/e2e/upgrades/test_upgrade_suspension.py && \
 	  python3 tests/e2e/upgrades/test_upgrade_streams.py && \

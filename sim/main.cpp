@@ -23,6 +23,7 @@
 #include "sim/scenarios/parking.hpp"
 #include "sim/scenarios/rights.hpp"
 #include "sim/scenarios/streams.hpp"
+#include "sim/scenarios/tables.hpp"
 #include "sim/simulation.hpp"
 
 namespace {
@@ -44,6 +45,8 @@ struct Scenarios {
   bool backups = false;
   bool without_hold = false;
   bool rights = false;
+  bool tables = false;
+  meshmq::sim::TableDefects table_defects;
   bool combined = false;
   meshmq::sim::PlanRequest plan;
   std::string regression;
@@ -67,6 +70,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.parking) return run_parking(seed, options.verbose);
   if (scenarios.streams) return run_streams(seed, options.verbose);
   if (scenarios.rights) return run_rights(seed, options.verbose);
+  if (scenarios.tables) return run_tables(seed, scenarios.table_defects, options.verbose);
   if (scenarios.backends) return run_backends(seed, options.verbose);
   if (scenarios.backups) return run_backups(seed, !scenarios.without_hold, options.verbose);
   if (scenarios.order) return Order(seed, options.verbose).run();
@@ -114,6 +118,14 @@ void add_other_modes(CLI::App& app, Scenarios& scenarios) {
   app.add_flag("--without-hold", scenarios.without_hold,
                "take the checkpoints independently, to see that the check finds a loss")
       ->needs(backups);
+  CLI::Option* tables = app.add_flag("--tables", scenarios.tables,
+                                     "tables are written while a node is lost or links are narrow");
+  app.add_flag("--without-second-copy", scenarios.table_defects.no_second_copy,
+               "acknowledge without a peer, to see that the check finds a loss")
+      ->needs(tables);
+  app.add_flag("--without-flow-control", scenarios.table_defects.no_flow_control,
+               "send bulk data at once, to see that the check finds a lost lease")
+      ->needs(tables);
   app.add_flag("--hanging", scenarios.hanging, "a node stands still while clients subscribe elsewhere");
   app.add_flag("--parking", scenarios.parking, "some keys of a queue and a sink are stuck");
   app.add_flag("--streams", scenarios.streams, "clients read a stream through moves, crashes and partitions");

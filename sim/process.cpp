@@ -213,7 +213,9 @@ Process::Process(Universe& universe, Network& network, Random& random, node::Con
       config_(std::move(config)),
       incarnation_(incarnation),
       image_(image),
-      last_to_worker_((config_.workers + 1U) * config_.workers) {}
+      last_to_worker_((config_.workers + 1U) * config_.workers) {
+  config_.bulk_budget_min = universe.bulk_budget_min();
+}
 
 Process::~Process() = default;
 

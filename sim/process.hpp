@@ -46,6 +46,9 @@ struct Connection {
   bool writing_paused = false;  ///< its output
 };
 
+/// A budget that no run uses up. Flow control then sends no frames, which would change what the seeds do.
+inline constexpr std::size_t no_bulk_budget = SIZE_MAX / 4;
+
 /// Everything that processes share. Finds them by name, and keeps what a disk would keep.
 class Universe {
  public:
@@ -60,6 +63,8 @@ class Universe {
   virtual void log(const std::string& node, LogLevel level, std::string_view text) = 0;
   virtual void mark(const std::string& /*node*/, const CoverageMark&) {}
   virtual bool traces() const { return false; }
+  /// Replaces node::Config::bulk_budget_min.
+  virtual std::size_t bulk_budget_min() const { return no_bulk_budget; }
   /// Called before and after a worker handles a request that concerns this session.
   virtual void session_touched(const std::string&) {}
   /// A frame from the node that has opened a forwarding link, and a response to it.

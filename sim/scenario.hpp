@@ -36,6 +36,7 @@ class Scenario : public Universe {
   Result<cluster::Discovered> discover(const std::string&) override { return cluster::Discovered{}; }
   void log(const std::string& node, LogLevel level, std::string_view text) override;
   bool traces() const override { return verbose_; }
+  std::size_t bulk_budget_min() const override { return bulk_budget_min_; }
 
  protected:
   Scenario(std::uint64_t seed, bool verbose)
@@ -54,6 +55,7 @@ class Scenario : public Universe {
 
   bool verbose_;
   broker::Paging paging_;
+  std::size_t bulk_budget_min_ = no_bulk_budget;
   Random random_;
   Network network_;
   std::vector<std::string> names_;

@@ -26,6 +26,7 @@ constexpr Micros removal_time_max = 20_s;
 Combined::Combined(std::uint64_t seed, const PlanRequest& request, bool verbose)
     : Scenario(seed, verbose), variation_(~seed), plan_(draw_plan(request, random_, variation_)) {
   paging_.link_bytes = plan_.byte_budget;
+  if (plan_.bulk_budget != 0) bulk_budget_min_ = plan_.bulk_budget;
   network_.limit_rate(plan_.link_bytes_per_s);
   for (std::size_t i = 0; i < plan_.nodes; ++i) {
     const node::Config named = next_node(3);

@@ -129,6 +129,7 @@ constexpr Feature variations[] = {
     {"no_handover", 0, [](Plan& p, Random&) { p.config.handover_wait = Duration(0); }, nullptr},
     {"restart_wait", 0, [](Plan& p, Random&) { p.config.restart_wait = std::chrono::minutes(1); }, nullptr},
     {"small_budget", 25, [](Plan& p, Random& r) { p.byte_budget = std::size_t{512} << r.below(5); }, nullptr},
+    {"flow_control", 0, [](Plan& p, Random& r) { p.bulk_budget = std::size_t{64} << r.below(9); }, nullptr},
 };
 
 void draw_features(std::span<const Feature> features, const PlanRequest& request, Plan& plan,

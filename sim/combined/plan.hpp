@@ -86,6 +86,7 @@ struct Plan {
   std::int64_t link_bytes_per_s = 0;  ///< 0: no limit
   std::size_t byte_budget = broker::Paging().link_bytes;  ///< the least for moves and copies on a link
   bool delaying = false;                                  ///< rules delay what they republish
+  std::size_t bulk_budget = 0;                            ///< 0: no flow control
   bool restricted_zone = false;  ///< the default zone, which no client uses, would lose messages
 
   std::uint16_t zone_of(const ClientPlan& client, const broker::Config& zones) const;

@@ -88,14 +88,21 @@ void Cluster::link_down(const std::string& node, LinkError error, std::string_vi
 void Cluster::link_frame(const std::string& node, std::string_view bytes, Now now) {
   bytes_received_ += bytes.size();
   world_.clocks.set(now.wall);
+  world_.flow.set_time(now.mono);
   quorum_->check_lease(now);
-  Peer& p = world_.peer(node);
+  const Peer& p = world_.peer(node);
   if (!p.is_linked() || world_.fenced || (quorum_->enabled() && p.hanging_up && !p.is_up())) return;
+  dispatch(node, bytes, false, now);
+}
+
+void Cluster::dispatch(const std::string& node, std::string_view bytes, bool assembled, Now now) {
   auto frame = wire::decode(bytes);
+  if (frame && assembled && holds_alternative<wire::Piece>(*frame))
+    frame = fail(Errc::malformed, "a control frame in pieces contains a piece");
   if (!frame) {
     // Unknown frames of a later version are skipped; only a malformed frame closes the link.
     world_.log.warning("From {}: {}", node, frame.error().message);
-    if (frame.error().code == Errc::malformed) links_.hang_up(node, p);
+    if (frame.error().code == Errc::malformed) links_.hang_up(node, world_.peer(node));
     return;
   }
   frame->visit([&](const auto& f) { handle(node, f, now); });
@@ -124,6 +131,8 @@ void Cluster::tick(Now now) {
 }
 
 bool Cluster::end_of_turn(Now now) {
+  world_.flow.set_time(now.mono);
+  world_.flow.end_of_turn();
   bool again = world_.replicator.end_of_turn();
   again |= world_.shared_sync.end_of_turn();
   again |= verification_.end_of_turn(now);
@@ -257,6 +266,12 @@ void Cluster::handle(const std::string& node, const wire::SnapshotPart& frame, N
   world_.replicator.handle(node, frame);
 }
 
+void Cluster::handle(const std::string& node, const wire::Piece& frame, Now now) {
+  world_.shared_sync.piece_arrived(node, now);
+  if (const std::optional<std::string> whole = world_.flow.assemble(node, frame))
+    dispatch(node, *whole, true, now);
+}
+
 bool Cluster::send_message(const std::string& node, std::string bytes) {
   if (node == world_.settings.self || !world_.running(node)) return false;
   world_.send(node, wire::Message{std::move(bytes)});
@@ -299,6 +314,11 @@ void Cluster::stay_out() {
 bool Cluster::must_wait_for(std::uint64_t entry) const {
   if (!quorum_->enabled() || !quorum_->active() || world_.shutting_down) return false;
   return !quorum_->settled() || world_.replicator.acknowledged_by_all() < entry;
+}
+
+/// Only the lease of a sole voter never ends.
+bool Cluster::needs_second_copy() const {
+  return quorum_->enabled() && quorum_->lease_end() != TimePoint::max();
 }
 
 bool Cluster::everybody_runs() const {

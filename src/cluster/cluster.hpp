@@ -92,6 +92,8 @@ class Cluster {
   const Quorum& quorum() const { return *quorum_; }
   /// Under pause_minority: a member that may be serving clients lacks this entry of our log.
   bool must_wait_for(std::uint64_t entry) const;
+  /// Under pause_minority: other nodes have votes, and could go on without this one's disk.
+  bool needs_second_copy() const;
   /// This node and all running members have each other's tables.
   bool is_in_sync() const { return healing_.is_in_sync(); }
 
@@ -113,6 +115,9 @@ class Cluster {
   /// (ClusterPorts::peer_down()). Returns false if the node is not up.
   bool send_message(const std::string& node, std::string bytes);
 
+  /// Limits the bulk data on the links, also that of send_message().
+  FlowControl& flow() { return world_.flow; }
+
   // --- own rows
   Replicator& replicator() { return world_.replicator; }
   const Replicator& replicator() const { return world_.replicator; }
@@ -129,6 +134,10 @@ class Cluster {
     world_.shared_sync.set_members(world_.membership.records(), world_.settings.self, world_.stamp(now).time);
     return world_.shared_sync;
   }
+  /// The time of the newest shared_stamp().
+  std::uint64_t last_shared_time() const { return world_.shared_sync.last_stamp_time(); }
+  /// See SharedSync::is_seen_by_peer().
+  bool is_seen_by_peer(std::uint64_t time) const { return world_.shared_sync.is_seen_by_peer(time); }
   /// The serialized version vector. It is valid only for the current rows, and is stored with them.
   std::string version_vector_snapshot() const { return world_.shared_sync.image(); }
   void restore_version_vector(std::string_view image) { world_.shared_sync.restore(image); }
@@ -231,11 +240,18 @@ class Cluster {
   void handle(const std::string& node, const wire::Message& frame, Now now);
   void handle(const std::string& node, const wire::Append& frame, Now now);
   void handle(const std::string& node, const wire::SnapshotPart& frame, Now now);
+  void handle(const std::string& node, const wire::CreditRequest& frame, Now) {
+    world_.flow.handle(node, frame);
+  }
+  void handle(const std::string& node, const wire::Credit& frame, Now) { world_.flow.handle(node, frame); }
+  void handle(const std::string& node, const wire::Piece& frame, Now now);
   template <class Replication>
   void handle(const std::string& node, const Replication& frame, Now) {
     world_.replicator.handle(node, frame);
   }
 
+  /// `assembled`: the frame was assembled from pieces, and may not be one itself.
+  void dispatch(const std::string& node, std::string_view bytes, bool assembled, Now now);
   Meeting meeting(const wire::Hello& hello) const;
   void refuse_version(const std::string& node, const wire::Hello& hello, Now now);
   void meet_other_cluster(const std::string& node, const wire::Hello& hello, Now now);

@@ -427,7 +427,9 @@ TEST_F(ClusterTest, ARowThatIsWrittenWhileNodesMeetReachesBothAtOnce) {
 TEST_F(ClusterTest, NoSumsOfSharedTablesAreSentBeforeTheLogBegins) {
   TestRows rows;
   Clocks clocks;
-  SharedSync sync(rows, world.add("a"), clocks, Logger(), 1, ClusterId(1));
+  TestNode& ports = world.add("a");
+  FlowControl flow(ports, 1);
+  SharedSync sync(rows, ports, flow, clocks, Logger(), 1, ClusterId(1));
   const std::uint64_t before = world.frames;
   sync.peer_up("b", true, ClusterId(1));
   sync.tick(world.now);

@@ -21,7 +21,8 @@ inline cluster::Settings cluster_settings(const Config& config, std::uint64_t in
           .finds_others = config.discovery.enabled(),
           .rack = config.rack,
           .pause_minority = config.pauses_minority(),
-          .net_ticktime = config.net_ticktime};
+          .net_ticktime = config.net_ticktime,
+          .bulk_budget_min = config.bulk_budget_min};
 }
 
 }  // namespace meshmq::node

@@ -140,6 +140,9 @@ void Control::query(OperationId operation, Query query, Now now) {
 void Control::retain(mqtt::MessagePtr message, Now now) {
   handle(RetainRequest{.message = std::move(message)}, now);
 }
+bool Control::record_kick(const std::string& client_id, Now now) {
+  return parts_->kicks.record(client_id, now);
+}
 std::string Control::session_holder(std::string_view client_id) const {
   return parts_->sessions.moves().holder(client_id);
 }

@@ -88,6 +88,8 @@ class Control {
   void query(OperationId operation, Query query, Now now);
   /// Stores a retained message without publishing it.
   void retain(mqtt::MessagePtr message, Now now);
+  /// Makes a kick outlast failures: see Kicks. True: a row was written, which operator_writes() can await.
+  bool record_kick(const std::string& client_id, Now now);
   /// The other running node that has this client's session; empty: none.
   std::string session_holder(std::string_view client_id) const;
   /// The discovery provider has answered.

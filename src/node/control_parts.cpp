@@ -161,6 +161,11 @@ std::string ControlParts::backup_obstacle() const {
   return disk.trouble().empty() ? journal.disk().trouble() : disk.trouble();
 }
 
+bool ControlParts::is_undisturbed() const {
+  return copies.ready() && cluster.everybody_runs() && cluster.is_in_sync() && recovery.tasks().empty() &&
+         journal.disk().trouble().empty();
+}
+
 std::string_view ControlParts::check() const {
   const std::string_view violated = copies.check();
   return violated.empty() ? sessions.moves().check() : violated;

@@ -47,6 +47,7 @@
 #include "node/sessions/departure/clean_stop.hpp"
 #include "node/sessions/departure/evacuation.hpp"
 #include "node/sessions/departure/group_drain.hpp"
+#include "node/sessions/kicks.hpp"
 #include "node/sessions/moves/flush_barriers.hpp"
 #include "node/sessions/sessions.hpp"
 #include "node/sessions/store/journal_store.hpp"
@@ -81,7 +82,7 @@ struct ControlParts {
                     reviews, settings, watches, sessions, subscribes, flush_barriers, calls, queries, wills,
                     evacuation, discovery, disk, quarantine, submissions, messages, operator_writes, quotas,
                     evictions, peer_alarms, upkeep, succession, group_drain, leave, disk_fence, pause, queues,
-                    streams, join_conflicts, stored_wills, write_hold, invariants);
+                    streams, join_conflicts, stored_wills, kicks, write_hold, invariants);
   }
 
   ManagedParts managed() {
@@ -95,6 +96,8 @@ struct ControlParts {
   std::string_view check() const;
   /// Describes the lasting failover of this node's sessions that keeps it from serving; empty: there is none.
   std::string awaited_failover() const;
+  /// All members run, and none recovers from a fault.
+  bool is_undisturbed() const;
   /// For the parts that own lanes.
   IntegrationContext lane_context();
   StoredWills::Node for_stored_wills();
@@ -152,6 +155,8 @@ struct ControlParts {
   backup::WriteHold write_hold{
       {cluster, copies, store, journal.writer(), [this] { return backup_obstacle(); }}};
   backup::LastBackup last_backup{tables, writer};
+  Kicks kicks{{config, ports, tables, writer, sessions.moves(), [this] { return copies.ready(); },
+               [this] { return is_undisturbed(); }}};
   SurplusLimit surplus_limit;
   StoreLimit store_limit{config, ports, cluster, journal, surplus_limit};
   StoppedMembers stopped;

@@ -6,7 +6,9 @@
 
 #include "base/coverage_marks.hpp"
 #include "node/cluster_status.hpp"
+#include "node/contract/peer_gate.hpp"
 #include "node/memory_guard.hpp"
+#include "node/tables/copy_gate.hpp"
 #include "node/tables/deferred_message.hpp"
 #include "node/tables/shared_writer.hpp"
 #include "node/wills/wills.hpp"
@@ -23,7 +25,37 @@ TakersClocks takers_clocks(const cluster::Cluster& cluster) {
           [&cluster] { return cluster.clocks().behind(); }};
 }
 
+/// The shared row that was written last; none if cluster.forward_ack is off.
+WrittenRow awaited_row(const Config& config, const cluster::Cluster& cluster) {
+  if (!config.forward_ack) return {};
+  return {cluster.replicator().last(), cluster.last_shared_time()};
+}
+
 }  // namespace
+
+/// The publishers whose messages are being replicated.
+struct RetainedAndDelayed::Gates {
+  struct Delaying {
+    Publisher publisher;
+    std::uint64_t change = 0;  ///< the change number to wait for on disk
+    TimePoint deadline{};
+    bool admitted = false;
+    WrittenRow row{};
+  };
+  struct Retaining {
+    Publisher publisher;
+    std::uint64_t change = 0;
+    TimePoint deadline{};
+  };
+
+  Gates(cluster::Cluster& cluster, const StoreWriter& store)
+      : delaying(cluster), delayed_copies(cluster), delayed_here(store), retained_copies(cluster) {}
+
+  PeerGate<Delaying> delaying;
+  CopyGate<Delaying> delayed_copies;
+  DiskGate<Delaying> delayed_here;  ///< replicated; waiting for the disk
+  CopyGate<Retaining> retained_copies;
+};
 
 RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
                                        SharedTables& tables, SharedWriter& writer, StoreWriter& store,
@@ -45,13 +77,14 @@ RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports
             writer.write(SharedTable::delayed, delayed_.rows(), key, value, at);
           },
           log, now, takers_clocks(cluster)),
-      delaying_(cluster),
-      delayed_here_(store),
+      gates_(std::make_unique<Gates>(cluster, store)),
       overdue_(store),
       retaining_(store) {
   tables.add(SharedTable::retained, retained_);
   tables.add(SharedTable::delayed, delayed_.rows());
 }
+
+RetainedAndDelayed::~RetainedAndDelayed() = default;
 
 void RetainedAndDelayed::undo_refuted(Wills& wills) {
   retained_.on_clearing_will = std::bind_front(&Wills::cleared, &wills);
@@ -76,8 +109,9 @@ void RetainedAndDelayed::handle(const DelayRequest& m, Now now) {
   if (m.token == 0) return;
   if (!taken) return ports_.to_worker(m.worker, DelayDone{m.token, PublishRefusal::delayed_full});
   const Duration timeout = config_.forward_ack_wait;
-  delaying_.wait({{m.worker, m.token}, store_.last(), now.mono + timeout, m.admitted},
-                 config_.forward_ack ? timeout : Duration(0), now);
+  gates_->delaying.wait(
+      {{m.worker, m.token}, store_.last(), now.mono + timeout, m.admitted, awaited_row(config_, cluster_)},
+      config_.forward_ack ? timeout : Duration(0), now);
 }
 
 void RetainedAndDelayed::tick(Now now) {
@@ -107,20 +141,33 @@ void RetainedAndDelayed::announce_refusal() {
 }
 
 bool RetainedAndDelayed::answer_waiting(Now now) {
+  const std::uint64_t logged = cluster_.replicator().last();
+  answer_delaying(now);
+  stored(now);
+  if (const bool congested = cluster_.replicator().is_congested();
+      std::exchange(congested_, congested) != congested)
+    tell_workers(ports_, config_.workers, TablesCongested{congested});
+  // A gate may have repeated rows.
+  return cluster_.replicator().last() != logged;
+}
+
+void RetainedAndDelayed::answer_delaying(Now now) {
   overdue_.open(now, [this](const Publisher& publisher, bool) {
     ports_.to_worker(publisher.worker, DelayDone{publisher.token});
   });
   // Workers learn of a full table before the publisher that has filled it can send its next message.
   announce_refusal();
-  delaying_.open(now, [this](const Delaying& one) { delayed_here_.wait(one, one.change, one.deadline); });
-  delayed_here_.open(now, [this](const Delaying& one, bool durable) {
+  gates_->delaying.open(
+      now, [this](const Gates::Delaying& one) { gates_->delayed_copies.wait(one, one.row, one.deadline); });
+  gates_->delayed_copies.open(
+      now, [this](const Gates::Delaying& one) { gates_->delayed_here.wait(one, one.change, one.deadline); });
+  gates_->delayed_here.open(now, [this](const Gates::Delaying& one, bool durable) {
     const PublishRefusal refusal = durable ? PublishRefusal::none : PublishRefusal::delayed_disk;
     const bool keeps_waiting = !durable && one.admitted;
     if (!durable) log_.mark(keeps_waiting ? marks::delayed_copy_overdue : marks::delayed_refused);
     if (keeps_waiting) overdue_.wait(one.publisher, one.change);
     ports_.to_worker(one.publisher.worker, DelayDone{one.publisher.token, refusal, keeps_waiting});
   });
-  return false;
 }
 
 // ---------------------------------------------------------------- retained messages
@@ -133,11 +180,20 @@ void RetainedAndDelayed::handle(const RetainRequest& m, Now now) {
     if (m.token != 0) ports_.to_worker(m.worker, Retained{m.token, PublishRefusal::memory});
     return;
   }
+  const std::uint64_t logged = cluster_.replicator().last();
   const std::uint64_t change = retainer_.retain(m.message, now);
-  if (m.token == 0 || pace_.note(m.message->publisher(), now.mono)) store_.defer(change);
-  if (m.token == 0) return;
-  if (change == 0) return ports_.to_worker(m.worker, Retained{m.token});
-  retaining_.wait({m.worker, m.token}, change);
+  if (m.token == 0) return store_.defer(change);
+  const bool is_occasional = pace_.note(m.message->publisher(), now.mono);
+  if (cluster_.replicator().last() == logged) return ports_.to_worker(m.worker, Retained{m.token});
+  if (is_occasional) {
+    // The row goes to the peers together with those that share its fsync.
+    store_.defer(change);
+    if (m.message->will() == mqtt::WillKind::none) cluster_.replicator().batch_last();
+  }
+  const TimePoint deadline = now.mono + config_.forward_ack_wait;
+  gates_->retained_copies.wait({{m.worker, m.token}, change, deadline}, awaited_row(config_, cluster_),
+                               deadline);
+  if (change == 0) stored(now);
 }
 
 void RetainedAndDelayed::write_rows(Now now) {
@@ -149,11 +205,15 @@ void RetainedAndDelayed::write_rows(Now now) {
         refuted.previous ? refuted.previous : mqtt::Message::make({.topic = topic, .retain = true}), now);
   }
   refuted_.clear();
+  if (!store_.is_gathering(now)) cluster_.replicator().release_batch();
 }
 
 void RetainedAndDelayed::stored(Now now) {
-  retaining_.open(now, [this](const Publisher& publisher, bool) {
-    ports_.to_worker(publisher.worker, Retained{publisher.token});
+  gates_->retained_copies.open(
+      now, [this](const Gates::Retaining& one) { retaining_.wait(one.publisher, one.change, one.deadline); });
+  retaining_.open(now, [this](const Publisher& publisher, bool durable) {
+    ports_.to_worker(publisher.worker,
+                     Retained{publisher.token, durable ? PublishRefusal::none : PublishRefusal::disk});
   });
 }
 

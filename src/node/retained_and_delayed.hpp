@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,7 +15,6 @@
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/fwd.hpp"
-#include "node/contract/peer_gate.hpp"
 #include "node/retained/delayed.hpp"
 #include "node/retained/publisher_pace.hpp"
 #include "node/retained/retained_store.hpp"
@@ -32,7 +32,7 @@ struct DelayRequest;
 struct RetainRequest;
 
 /// Workers submit the messages. A publisher is acknowledged when its delayed message is on the disk and on
-/// all peers, or its retained message is on the disk. Thread rule: one owner.
+/// all peers, or its retained message is on the disk and on one peer. Thread rule: one owner.
 class RetainedAndDelayed final : public ControlPart {
  public:
   /// The arguments must outlive it.
@@ -40,6 +40,7 @@ class RetainedAndDelayed final : public ControlPart {
                      SharedTables& tables, SharedWriter& writer, StoreWriter& store,
                      const MemoryGuard& memory, Submissions& submissions, const SilenceJudge& silence,
                      Logger log, Now now);
+  ~RetainedAndDelayed() override;
 
   /// A retained will that Wills refutes is replaced again with the message that was retained before it.
   void undo_refuted(Wills& wills);
@@ -49,7 +50,7 @@ class RetainedAndDelayed final : public ControlPart {
   void tick(Now now) override;
   void write_rows(Now now) override;
   bool answer_waiting(Now now) override;
-  /// Answers the publishers that waited only for the disk.
+  /// Answers the publishers of retained messages whose waits are over.
   void stored(Now now);
 
   /// Publishes a message below `$SYS/brokers`. An identical retained message is not stored again.
@@ -68,13 +69,7 @@ class RetainedAndDelayed final : public ControlPart {
     WorkerIndex worker;
     Token token = 0;
   };
-  /// A publisher whose delayed message is being replicated.
-  struct Delaying {
-    Publisher publisher;
-    std::uint64_t change = 0;  ///< the change number to wait for on disk
-    TimePoint deadline{};
-    bool admitted = false;
-  };
+  struct Gates;
   struct RefutedWill {
     mqtt::MessagePtr will;  ///< null: it has deleted the topic
     mqtt::MessagePtr previous;
@@ -82,11 +77,12 @@ class RetainedAndDelayed final : public ControlPart {
 
   void publish_delayed(const mqtt::MessagePtr& message, const std::string& key, Now now);
   void announce_refusal();
+  void answer_delaying(Now now);
   bool lacks_memory(const mqtt::Message& message) const;
 
   const Config& config_;
   ControlPorts& ports_;
-  const cluster::Cluster& cluster_;
+  cluster::Cluster& cluster_;
   StoreWriter& store_;
   const MemoryGuard& memory_;
   Submissions& submissions_;
@@ -96,11 +92,11 @@ class RetainedAndDelayed final : public ControlPart {
   RetainedWriter retainer_;
   PublisherPace pace_{config_.store_commit_delay};
   Delayed delayed_;
-  PeerGate<Delaying> delaying_;
-  DiskGate<Delaying> delayed_here_;  ///< replicated; waiting for the disk
-  DiskGate<Publisher> overdue_;      ///< admitted, and waiting beyond their deadlines
+  const std::unique_ptr<Gates> gates_;
+  DiskGate<Publisher> overdue_;  ///< admitted, and waiting beyond their deadlines
   broker::PublishRefusal announced_ = broker::PublishRefusal::none;
-  DiskGate<Publisher> retaining_;
+  DiskGate<Publisher> retaining_;               ///< replicated; waiting for the disk
+  bool congested_ = false;                      ///< as last sent to the workers
   std::map<std::string, RefutedWill> refuted_;  ///< by topic, within one iteration
 };
 

@@ -77,7 +77,8 @@ struct Worker::Parts {
   const WorkerContext context;
   WorkerRouting routing;
   WorkerIntegration integration;
-  WorkerRetained retained{context, [this](Token token) { routing.wait_for_delayed(token); }};
+  WorkerRetained retained{context, [this](Token token) { routing.wait_for_retained(token); },
+                          [this](Token token) { routing.wait_for_delayed(token); }};
   WorkerAccess access{context};
   WorkerHooks hooks{context};
   WorkerSessions sessions{context};
@@ -126,7 +127,7 @@ void Worker::handle(ToWorker message, Now now) {
   message.visit([&](auto& m) {
     hand_out(m, now,
              std::tie(p, p.routing, p.access, p.sessions, p.preparation, p.exclusive, p.quotas, p.reports,
-                      p.integration, p.routing.queues(), p.routing.streams()));
+                      p.integration, p.routing.queues(), p.routing.streams(), p.retained));
   });
 }
 

@@ -71,8 +71,12 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
   if (in_handoff) waits_.wait_for_handoff(waits, now_);
   // Last, because the result is valid only until the next call of picks_for().
   if (shared) result.groups = shared_.picks_for(Slot(worker_.self.value));
-  result.settled = !waits_.wait_for(token.value, confirmations, stored, now_) && !in_handoff;
+  result.settled = !waits_.wait_for(token.value, confirmations, now_) && !in_handoff && !stored;
   if (lasts && waits_.wait_for_lease(token.value)) result.settled = false;
+  if (tables_congested_ && message->retain()) [[unlikely]] {
+    result.congested = true;
+    result.bottleneck = tables_bottleneck;
+  }
   if (mailbox_congested_ || links_.congested()) [[unlikely]]
     apply_backpressure(result);
   return result;
@@ -455,6 +459,11 @@ void WorkerRouting::resume_if_uncongested() {
 
 void WorkerRouting::handle(SubscribeDone& m, Now now) {
   worker_.broker.subscribe_done(broker::SubscribeToken(m.token), std::move(m.retained), now, m.refused);
+}
+
+void WorkerRouting::handle(const TablesCongested& m, Now) {
+  tables_congested_ = m.on;
+  if (!m.on) worker_.broker.publishing().resume_publishers(tables_bottleneck);
 }
 
 void WorkerRouting::handle(const RoutesRestored&, Now now) {

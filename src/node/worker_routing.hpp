@@ -51,6 +51,8 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void redispatch(const mqtt::MessagePtr& message, std::string_view group) override;
   void slow_down(std::string_view client_id, std::uint16_t origin) override;
 
+  /// The token is not settled before Retained.
+  void wait_for_retained(Token token) { waits_.wait_for_retained(token); }
   /// The token is not settled before DelayDone.
   void wait_for_delayed(Token token) { waits_.wait_for_delayed(token); }
 
@@ -59,6 +61,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const PublishRequest& m, Now now);
   void handle(const Retained& m, Now) { waits_.retained(m); }
   void handle(const DelayDone& m, Now) { waits_.delayed(m); }
+  void handle(const TablesCongested& m, Now);
   void handle(const DelayedRefusal& m, Now now);
   void handle(const MembersChanged& m, Now) { complete_ = m.complete; }
   void handle(const ProcessesChanged& m, Now now);
@@ -101,6 +104,9 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void count_discards(broker::Metrics& metrics) const;
 
  private:
+  /// RouteResult::bottleneck of TablesCongested. The others are slots.
+  static constexpr std::uint32_t tables_bottleneck = UINT32_MAX - 1;
+
   /// One destination of a message.
   struct Destination {
     Slot slot;
@@ -189,6 +195,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   FlushBarrierCount flush_barriers_;
   broker::DiscardCounts discards_;
   bool complete_ = true;            ///< all other nodes are reachable
+  bool tables_congested_ = false;   ///< see TablesCongested
   bool mailbox_congested_ = false;  ///< a worker of this node has a full mailbox
 };
 

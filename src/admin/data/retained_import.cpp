@@ -12,6 +12,7 @@ namespace meshmq::admin {
 std::string keep_retained(Context& context, const mqtt::MessagePtr& message, Now now) {
   if (!topic::is_valid_name(message->topic())) return "invalid topic";
   context.control.retain(message, now);
+  context.note_message_write();
   const auto kept = context.control.messages().retained(message->topic());
   if (!kept.empty() && kept.front() == message) return {};
   return fmt::format(

@@ -9,9 +9,17 @@ namespace meshmq::admin {
 
 void kick_client(Context& context, const std::string& client_id, Now now,
                  const std::function<void(bool found)>& done) {
-  context.query(node::QueryKind::kick, client_id, now, [done](const std::vector<node::QueryReply>& replies) {
-    done(std::ranges::any_of(replies, &node::QueryReply::done));
-  });
+  const bool recorded = context.control.record_kick(client_id, now);
+  const auto answered = [&context, recorded, now, done](const std::vector<node::QueryReply>& replies) {
+    const bool found = std::ranges::any_of(replies, &node::QueryReply::done);
+    if (!found || !recorded) return done(found);
+    context.when_known(now, [&context, done] {
+      // Only a pause fails the response. A full disk does not, because a kick is a way to free it.
+      if (context.control.paused()) context.note_message_write();
+      done(true);
+    });
+  };
+  context.query(node::QueryKind::kick, client_id, now, answered);
 }
 
 Checked<void> SubscriptionChange::check() const {

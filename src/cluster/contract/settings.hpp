@@ -26,6 +26,7 @@ struct Settings {
   std::string rack{};
   bool pause_minority = false;
   Duration net_ticktime = std::chrono::seconds(8);
+  std::size_t bulk_budget_min = 8 * 1024;  ///< see FlowControl
 };
 
 }  // namespace meshmq::cluster

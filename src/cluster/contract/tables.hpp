@@ -47,6 +47,7 @@ enum class SharedTable : std::uint8_t {
   dynamic_security = 30,
   queues = 24,
   streams = 42,
+  kicks = 47,
   sparkplug_births = 29,
 };
 
@@ -158,6 +159,7 @@ inline constexpr auto shared_tables = std::to_array<SharedTableRow>({
      no_obstacle},
     {SharedTable::sparkplug_births, "Sparkplug births", Holds::data, not_exported, InBackup::copied,
      no_obstacle},
+    {SharedTable::kicks, "recent kicks", Holds::data, not_exported, InBackup::copied, no_obstacle},
 });
 
 /// nullptr for a table of a later version.

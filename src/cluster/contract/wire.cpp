@@ -249,6 +249,12 @@ struct Encoder {
     w.u8(f.dispensable ? 1 : 0);
     write(w, f.hears);
   }
+  void operator()(const CreditRequest& f) const { w.u64(f.number); }
+  void operator()(const Credit& f) const { w.u64(f.number); }
+  void operator()(const Piece& f) const {
+    w.u8(static_cast<std::uint8_t>((f.first ? 1 : 0) | (f.last ? 2 : 0)));
+    w.bytes(f.bytes);
+  }
 };
 
 void read(ByteReader& r, VerifyRequest& f) {
@@ -280,6 +286,17 @@ void read(ByteReader& r, LeaseReply& f) {
   if (r.at_end()) return;
   f.dispensable = r.u8() != 0;
   f.hears = read_names(r);
+}
+
+void read(ByteReader& r, CreditRequest& f) {
+  f.number = r.u64();
+}
+void read(ByteReader& r, Credit& f) {
+  f.number = r.u64();
+}
+void read(ByteReader& r, Piece& f) {
+  const std::uint8_t flags = r.u8();
+  f = {(flags & 1) != 0, (flags & 2) != 0, std::string(r.rest())};
 }
 
 void read(ByteReader& r, Sight& f) {

@@ -74,11 +74,13 @@ inline constexpr std::uint64_t feature_recovery = std::uint64_t{1} << 33;
 inline constexpr std::uint64_t feature_births = 1U << 29;
 /// A resource may have the setting give_up_after, and a queue clean_returns.
 inline constexpr std::uint64_t feature_retry_limits = 1U << 30;
+/// The frames CreditRequest, Credit and Piece.
+inline constexpr std::uint64_t feature_flow_control = std::uint64_t{1} << 47;
 inline constexpr std::uint64_t features =
     feature_recovery | feature_client_attributes | feature_handover | feature_acl_lists | feature_rules |
     feature_profile | feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies |
     feature_resume | feature_queues | feature_identity | feature_free_space | feature_births |
-    feature_retry_limits | feature_binding | feature_streams;
+    feature_retry_limits | feature_binding | feature_streams | feature_flow_control;
 
 /// The first frame from each side.
 struct Hello {
@@ -265,10 +267,25 @@ struct LeaseReply {
   std::vector<std::string> hears{};   ///< the active nodes whose requests keep arriving
 };
 
+// --- flow control of bulk data: see FlowControl
+struct CreditRequest {
+  std::uint64_t number = 0;
+};
+/// The sender has handled everything before that request.
+struct Credit {
+  std::uint64_t number = 0;
+};
+/// A part of an encoded frame. Other frames may come between its pieces.
+struct Piece {
+  bool first = false;
+  bool last = false;
+  std::string bytes;
+};
+
 using Frame = OneOf<Hello, View, Left, JoinRequest, JoinAccept, JoinRefuse, SyncRequest, Append, SnapshotPart,
                     SnapshotAck, Ack, Digest, SharedDigest, SharedRequest, SharedPart, Message, Sight,
                     Shutdown, HealReport, HealBegin, HealDone, HealOver, HealNow, VerifyRequest, VerifyReply,
-                    Resync, LeaseRequest, LeaseReply>;
+                    Resync, LeaseRequest, LeaseReply, CreditRequest, Credit, Piece>;
 
 std::string encode(const Frame& frame);
 Result<Frame> decode(std::string_view bytes);

@@ -37,6 +37,7 @@ void Links::up(const std::string& node, Now now) {
   p.forward_trouble.reset();
   p.early_sync.reset();
   p.early_messages.clear();
+  world_.flow.link_up(node);
   p.non_member_until = now.mono + non_member_wait;
   if (world_.shutting_down || world_.fenced) return hang_up(node, p);
   say_hello(node);
@@ -120,6 +121,7 @@ bool Links::establish(const std::string& node, Peer& p, Now now) {
   world_.log.info("Node {} up", node);
   // The peer may have connected before the two were in one cluster, and be waiting for our view.
   world_.send(node, world_.view());
+  world_.flow.peer_up(node, (p.features & wire::feature_flow_control) != 0);
   world_.replicator.peer_up(node, p.slot, now);
   world_.shared_sync.peer_up(node, (p.features & wire::feature_heard) != 0, world_.membership.id());
   world_.routes.set_live(p.slot, true);
@@ -137,6 +139,7 @@ void Links::lose(const std::string& node, Peer& p, LinkError error, Now now) {
   world_.routes.commit();
   world_.replicator.peer_down(node);
   world_.shared_sync.peer_down(node);
+  world_.flow.peer_down(node);
   p.link = LinkState::linked;
   p.away_since = now.mono;
   p.sees.clear();

@@ -85,9 +85,10 @@ struct World {
         random(seed),
         clock(settings.self),
         membership(std::move(restored)),
+        flow(cluster_ports, settings.bulk_budget_min),
         replicator(settings.incarnation, settings.own_slots, settings.log_entries_max, route_table, clients,
-                   shared, clocks, cluster_ports, logger),
-        shared_sync(shared, cluster_ports, clocks, logger,
+                   shared, clocks, cluster_ports, flow, logger),
+        shared_sync(shared, cluster_ports, flow, clocks, logger,
                     hash_mix(hash_bytes(settings.self), settings.incarnation), membership.id()),
         names_by_slot(settings.own_slots) {}
   World(const World&) = delete;
@@ -141,6 +142,7 @@ struct World {
   HybridClock clock;
   Clocks clocks;
   Membership membership;
+  FlowControl flow;
   Replicator replicator;
   SharedSync shared_sync;
   std::map<std::string, Peer> peers;

@@ -16,7 +16,7 @@ constexpr std::size_t append_bytes_max = 1024 * 1024;
 
 Replicator::Replicator(std::uint64_t incarnation, std::uint32_t own_slots, std::size_t log_entries_max,
                        RouteWriter& routes, ClientRows& clients, SharedRows& shared, const Clocks& clocks,
-                       ClusterPorts& ports, Logger log)
+                       ClusterPorts& ports, FlowControl& flow, Logger log)
     : incarnation_(incarnation),
       log_(log_entries_max),
       routes_(routes),
@@ -30,6 +30,7 @@ Replicator::Replicator(std::uint64_t incarnation, std::uint32_t own_slots, std::
       shared_(shared),
       clocks_(clocks),
       ports_(ports),
+      flow_(flow),
       logger_(log) {}
 
 void Replicator::send(const std::string& node, const wire::Frame& frame) {
@@ -123,6 +124,40 @@ void Replicator::give_up(std::uint64_t entry) {
   }
 }
 
+Replicator::Copy Replicator::copy_of(std::uint64_t entry) const {
+  Copy best = Copy::nowhere;
+  for (const auto& [node, peer] : peers_) {
+    if (!peer.up) continue;
+    const bool skipped = peer.deferred.was_skipped(entry);
+    if (!skipped && entry <= peer.out.acknowledged && entry < peer.deferred.first_unconfirmed())
+      return Copy::made;
+    if (peer.out.acknowledged < peer.out.given_up) continue;
+    best = std::min(best, skipped && peer.out.streaming ? Copy::skipped : Copy::pending);
+  }
+  return best;
+}
+
+std::optional<std::uint64_t> Replicator::repeat(std::uint64_t entry) {
+  if (!log_.holds_after(entry - 1)) return std::nullopt;
+  const LogEntry row = log_.at(entry);
+  return row.table == LogEntry::Table::shared ? std::optional(log_.append(row)) : std::nullopt;
+}
+
+bool Replicator::has_deferred_rows(std::uint64_t entry, bool even_if_stalled) const {
+  return std::ranges::any_of(peers_, [&](const auto& item) {
+    return item.second.deferred.first_unconfirmed() <= entry &&
+           (even_if_stalled || !flow_.is_stalled(item.first));
+  });
+}
+
+bool Replicator::is_congested() const {
+  return std::ranges::any_of(peers_, [this](const auto& item) {
+    const std::size_t bytes = item.second.deferred.bytes();
+    return bytes > FlowControl::piece_bytes_max && bytes > flow_.limit(item.first) &&
+           !flow_.is_stalled(item.first);
+  });
+}
+
 // ---------------------------------------------------------------- peers
 
 std::vector<std::string> Replicator::late_peers() const {
@@ -134,7 +169,9 @@ std::vector<std::string> Replicator::late_peers() const {
 }
 
 void Replicator::peer_up(const std::string& node, Slot slot, Now now) {
-  Peer& peer = peers_[node];
+  const auto [it, is_new] = peers_.try_emplace(node, flow_, node);
+  Peer& peer = it->second;
+  if (is_new) peer.deferred.skip_through(log_.last());
   peer.slot = slot;
   peer.up = true;
   peer.out = {};
@@ -155,6 +192,9 @@ void Replicator::peer_down(const std::string& node) {
   it->second.out = {};
   cancel_snapshot(it->second.in);
   it->second.in.ack.reset();
+  it->second.in.held_acks.clear();
+  it->second.in.ack_follows_rows = false;
+  it->second.deferred.clear();
 }
 
 void Replicator::cancel_snapshot(Incoming& in) {
@@ -229,6 +269,7 @@ void Replicator::apply(Peer& peer, const std::string& node, const LogEntry& entr
   // Entries of a later version's tables only advance the position.
   const auto table = tables_.find(entry.table);
   if (table == tables_.end()) return;
+  if (entry.table != LogEntry::Table::clients) peer.in.ack_follows_rows = true;
   if (Incoming& in = peer.in; in.stale) {
     const bool was_stale = in.stale->keep(entry.table, entry.key);
     if (in.snapshot) {
@@ -308,7 +349,7 @@ void Replicator::finish_snapshot(Incoming& in) {
     erase_stale_rows();
   }
   in.sync_requested = false;
-  in.ack_due = true;
+  in.ack_due = in.ack_follows_rows = true;
 }
 
 void Replicator::handle(const std::string& node, const wire::Digest& frame) {
@@ -342,6 +383,8 @@ void Replicator::handle(const std::string& node, const wire::SyncRequest& frame,
   const auto reusable = std::exchange(out.snapshot, nullptr);  // by start_snapshot()
   out.parts_in_flight = 0;
   out.goal = log_.last();
+  if (!out.compared_at) out.compared_at = log_.last();
+  peer->deferred.doubt_unconfirmed();
   if (!out.awaits_snapshot && frame.incarnation == incarnation_ && log_.holds_after(frame.seq)) {
     out.streaming = true;
     out.sent = frame.seq;
@@ -358,6 +401,7 @@ void Replicator::handle(const std::string& node, const wire::SyncRequest& frame,
 /// A node that starts is asked by all peers at once, so they share a snapshot.
 void Replicator::start_snapshot(const std::string& node, Peer& peer) {
   peer.out.streaming = false;
+  peer.deferred.clear();
   if (auto recent = last_snapshot_.lock(); recent && last_snapshot_seq_ == log_.last())
     return send_snapshot(node, peer, std::move(recent));
   peer.out.awaits_snapshot = true;
@@ -387,6 +431,7 @@ void Replicator::send_snapshot(const std::string& node, Peer& peer,
   Outgoing& out = peer.out;
   out.awaits_snapshot = false;
   out.snapshot_seq = log_.last();
+  peer.deferred.skip_through(out.snapshot_seq);
   out.snapshot = std::move(snapshot);
   out.parts_sent = 0;
   send_parts(node, peer);
@@ -425,25 +470,39 @@ void Replicator::handle(const std::string& node, const wire::Ack& frame) {
   peer->out.requested_at.reset();
 }
 
-void Replicator::send_entries() {
-  for (auto& [node, peer] : peers_) {
-    Outgoing& out = peer.out;
-    if (!peer.up || !out.streaming) continue;
-    if (!log_.holds_after(out.sent)) {
-      start_snapshot(node, peer);
-      continue;
+void Replicator::send_entries(const std::string& node, Peer& peer) {
+  Outgoing& out = peer.out;
+  if (!out.streaming) return;
+  if (!log_.holds_after(std::min(out.sent, peer.deferred.first_in_log() - 1)))
+    return start_snapshot(node, peer);
+  bytes_sent_ += peer.deferred.send(log_);
+  if (batch_last_ == log_.last() && out.sent >= batch_after_) return;
+  while (out.sent < log_.last()) {
+    wire::Append frame{.incarnation = incarnation_, .first_seq = out.sent + 1, .entries = {}};
+    std::size_t bytes = 0;
+    while (out.sent < log_.last() && frame.entries.size() < entries_per_append_max &&
+           bytes < append_bytes_max) {
+      frame.entries.push_back(log_.at(++out.sent));
+      bytes += OriginLog::size_of(frame.entries.back());
     }
-    while (out.sent < log_.last()) {
-      wire::Append frame{.incarnation = incarnation_, .first_seq = out.sent + 1, .entries = {}};
-      std::size_t bytes = 0;
-      while (out.sent < log_.last() && frame.entries.size() < entries_per_append_max &&
-             bytes < append_bytes_max) {
-        frame.entries.push_back(log_.at(++out.sent));
-        bytes += OriginLog::size_of(frame.entries.back());
-      }
-      send(node, frame);
-    }
+    const std::size_t row_bytes = peer.deferred.filter(frame, out.compared_at.value_or(0));
+    send(node, frame);
+    flow_.charge(node, Flow::rows, row_bytes);
   }
+  bytes_sent_ += peer.deferred.send(log_);
+}
+
+void Replicator::send_acks(const std::string& node, Peer& peer) {
+  Incoming& in = peer.in;
+  if (in.ack)
+    in.held_acks.emplace_back(*std::exchange(in.ack, std::nullopt), in.ack_follows_rows ? last() : 0);
+  std::optional<wire::Ack> newest;
+  for (; !in.held_acks.empty() && in.held_acks.front().second < peer.deferred.first_unsent();
+       in.held_acks.pop_front())
+    newest = in.held_acks.front().first;
+  if (newest) send(node, *newest);
+  in.ack_follows_rows = in.ack_follows_rows && in.ack_due;
+  if (std::exchange(in.ack_due, false)) in.ack = wire::Ack{in.incarnation, in.applied};
 }
 
 // ---------------------------------------------------------------- verification
@@ -491,15 +550,14 @@ bool Replicator::end_of_turn() {
   const bool has_stale_rows = erase_stale_rows();
   commit_routes();
   if (next_snapshot_) continue_snapshot();
-  send_entries();
+  if (std::ranges::any_of(peers_, [](const auto& item) { return item.second.in.ack_follows_rows; }))
+    release_batch();
+  for (auto& [node, peer] : peers_) send_entries(node, peer);
   bool again = has_stale_rows || next_snapshot_ != nullptr;
   for (auto& [node, peer] : peers_) {
     if (!peer.up) continue;
-    Incoming& in = peer.in;
-    if (in.ack) send(node, *std::exchange(in.ack, std::nullopt));
-    if (!std::exchange(in.ack_due, false)) continue;
-    in.ack = wire::Ack{in.incarnation, in.applied};
-    again = true;
+    send_acks(node, peer);
+    again = again || peer.in.ack.has_value();
   }
   return again;
 }
@@ -508,7 +566,8 @@ void Replicator::tick(Now now) {
   // History is kept for peers that lack it. A peer that is down has acknowledged nothing; a new one gets a
   // snapshot.
   std::uint64_t everywhere = log_.last();
-  for (const auto& [node, peer] : peers_) everywhere = std::min(everywhere, peer.out.acknowledged);
+  for (const auto& [node, peer] : peers_)
+    everywhere = std::min({everywhere, peer.out.acknowledged, peer.deferred.first_in_log() - 1});
   log_.drop_through(everywhere);
   for (auto& [node, peer] : peers_) {
     Incoming& in = peer.in;

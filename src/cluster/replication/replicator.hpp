@@ -2,11 +2,13 @@
 // Replication of owned rows: sends this node's origin log to every peer, and applies every peer's log.
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <functional>
@@ -18,6 +20,8 @@
 #include "cluster/contract/shared_rows.hpp"
 #include "cluster/contract/wire.hpp"
 #include "cluster/replication/client_rows.hpp"
+#include "cluster/replication/deferred_rows.hpp"
+#include "cluster/replication/flow_control.hpp"
 #include "cluster/replication/owned_rows.hpp"
 #include "cluster/replication/owned_tables.hpp"
 #include "cluster/replication/snapshot.hpp"
@@ -40,7 +44,7 @@ class Replicator {
   /// Slots below `own_slots` are this node's workers. `routes` and `ports` must outlive this object.
   Replicator(std::uint64_t incarnation, std::uint32_t own_slots, std::size_t log_entries_max,
              RouteWriter& routes, ClientRows& clients, SharedRows& shared, const Clocks& clocks,
-             ClusterPorts& ports, Logger log);
+             ClusterPorts& ports, FlowControl& flow, Logger log);
 
   /// Registers another owned table. Call before any peer is up.
   void add_table(LogEntry::Table id, OwnedRows& table) { tables_[id] = &table; }
@@ -71,6 +75,27 @@ class Replicator {
   /// A wait for this entry timed out. Peers that lack it count as late until they have it.
   void give_up(std::uint64_t entry);
   std::vector<std::string> late_peers() const;
+
+  // --- own shared rows, which can arrive after their entries are acknowledged: see DeferredRows
+  /// The newest entry waits for further ones, until release_batch() or an entry that is not batched.
+  void batch_last() {
+    if (std::exchange(batch_last_, last()) + 1 != last()) batch_after_ = last() - 1;
+  }
+  void release_batch() { batch_last_ = 0; }
+  /// What the live peers have of the shared row of an entry.
+  enum class Copy : std::uint8_t {
+    made,     ///< one of them has it
+    pending,  ///< it is on its way to one that is not late
+    skipped,  ///< all get the log only from a later entry on
+    nowhere,  ///< no peer is up, or all are late
+  };
+  Copy copy_of(std::uint64_t entry) const;
+  /// Appends a shared row again, and returns its new entry. Nothing if the log has dropped it.
+  std::optional<std::uint64_t> repeat(std::uint64_t entry);
+  /// A live peer has yet to confirm a deferred row up to this entry.
+  bool has_deferred_rows(std::uint64_t entry, bool even_if_stalled) const;
+  /// Shared rows are written faster than a working link carries them.
+  bool is_congested() const;
 
   // --- peers
   void peer_up(const std::string& node, Slot slot, Now now);
@@ -130,8 +155,12 @@ class Replicator {
     bool has_leftovers = false;  ///< erasing its earlier rows was interrupted
     TimePoint ask_again{};       ///< when an unanswered request is repeated
     bool ack_due = false;
+    /// Entries were applied whose Ack must follow our shared rows. SUBACK relies on that to find them.
+    bool ack_follows_rows = false;
     std::optional<wire::Ack> ack{};  ///< sent at the end of the next turn
-    bool snapshot = false;           ///< one is streaming in
+    /// Each waits until our rows up to that entry are on the link.
+    std::deque<std::pair<wire::Ack, std::uint64_t>> held_acks{};
+    bool snapshot = false;  ///< one is streaming in
     /// Set from the start of a snapshot that replaces earlier rows until those are erased. Once the snapshot
     /// is complete, `sums` does not include them.
     std::unique_ptr<StaleRows> stale{};
@@ -144,6 +173,8 @@ class Replicator {
     std::uint64_t acknowledged = 0;
     std::uint64_t given_up = 0;  ///< the entry for which a wait timed out
     std::uint64_t goal = 0;      ///< last() at the time of its request
+    /// last() at the time of its first request on this link, when it compares the shared tables.
+    std::optional<std::uint64_t> compared_at{};
     std::uint64_t snapshot_seq = 0;
     bool awaits_snapshot = false;
     /// The position in the request that a snapshot answers, until the peer has acknowledged all of it.
@@ -154,10 +185,13 @@ class Replicator {
     unsigned parts_in_flight = 0;
   };
   struct Peer {
+    Peer(FlowControl& flow, const std::string& node) : deferred(flow, node) {}
+
     Slot slot;
     bool up = false;
     Incoming in;
     Outgoing out;
+    DeferredRows deferred;
   };
 
   void send(const std::string& node, const wire::Frame& frame);
@@ -174,7 +208,8 @@ class Replicator {
   static void cancel_snapshot(Incoming& in);
   /// One slice for each peer that has some. Returns whether any are left.
   bool erase_stale_rows();
-  void send_entries();
+  void send_entries(const std::string& node, Peer& peer);
+  void send_acks(const std::string& node, Peer& peer);
   Peer* find_up(const std::string& node);
 
   std::uint64_t incarnation_;
@@ -188,12 +223,15 @@ class Replicator {
   SharedRows& shared_;
   const Clocks& clocks_;
   ClusterPorts& ports_;
+  FlowControl& flow_;
   Logger logger_;
   std::map<std::string, Peer> peers_;
   std::list<StaleRows> forgotten_;
   std::shared_ptr<Snapshot> next_snapshot_;  ///< set while it is being made
   std::weak_ptr<const Snapshot> last_snapshot_;
   std::uint64_t last_snapshot_seq_ = 0;
+  std::uint64_t batch_after_ = 0;  ///< the entries after this one, up to batch_last_, may wait
+  std::uint64_t batch_last_ = 0;
   bool routes_changed_ = false;
   wire::TableSums own_sums_;
   std::uint64_t bytes_sent_ = 0;

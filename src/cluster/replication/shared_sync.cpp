@@ -101,6 +101,12 @@ void SharedSync::logged(const std::string& node, const std::vector<LogEntry>& en
   }
 }
 
+bool SharedSync::is_seen_by_peer(std::uint64_t time) const {
+  return std::ranges::any_of(known_, [&](const auto& item) {
+    return peers_.contains(item.first) && item.second.covers({time, writer_});
+  });
+}
+
 void SharedSync::log_broke(const std::string& node) {
   const auto it = peers_.find(node);
   if (it == peers_.end()) return;
@@ -281,20 +287,22 @@ void SharedSync::cancel_pull(const std::string& node) {
 void SharedSync::send_part(Pull pull) {
   wire::SharedPart part;
   std::size_t bytes = 0;
+  const std::size_t bytes_max = std::min(part_bytes_max, flow_.limit(pull.node));
   Budget budget(Budget::scan_slice);
   const auto take = [&](std::string_view key, RowStamp stamp, std::string_view value) {
     part.rows.push_back({std::string(key), stamp, std::string(value)});
     bytes += key.size() + value.size();
-    bytes < part_bytes_max ? budget.spend(Budget::heavy_row) : budget.exhaust();
+    bytes < bytes_max ? budget.spend(Budget::heavy_row) : budget.exhaust();
   };
   part.last = rows_.scan_buckets(pull.buckets, pull.next, budget, take);
-  ports_.send(pull.node, wire::encode(part));
+  flow_.send(pull.node, Flow::pull, wire::encode(part));
   if (!part.last) pulls_.push_back(std::move(pull));
 }
 
 bool SharedSync::end_of_turn() {
-  const auto ready =
-      std::ranges::find_if(pulls_, [this](const Pull& pull) { return !ports_.is_congested(pull.node); });
+  const auto ready = std::ranges::find_if(pulls_, [this](const Pull& pull) {
+    return !flow_.is_queued(pull.node, Flow::pull) && !ports_.is_congested(pull.node);
+  });
   if (ready == pulls_.end()) return false;
   Pull pull = std::move(*ready);
   pulls_.erase(ready);

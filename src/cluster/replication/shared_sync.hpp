@@ -17,6 +17,7 @@
 #include "cluster/contract/shared_rows.hpp"
 #include "cluster/contract/version_vector.hpp"
 #include "cluster/contract/wire.hpp"
+#include "cluster/replication/flow_control.hpp"
 
 namespace meshmq::cluster {
 
@@ -38,15 +39,25 @@ class SharedSync final : public Deletions {
   static constexpr Duration early_mark_keep = std::chrono::hours(1);
 
   /// `writer` identifies this run of the node, and differs from all earlier ones.
-  SharedSync(SharedRows& rows, ClusterPorts& ports, Clocks& clocks, Logger log, std::uint64_t writer,
-             ClusterId cluster)
-      : rows_(rows), ports_(ports), clocks_(clocks), log_(log), writer_(writer), cluster_(cluster) {}
+  SharedSync(SharedRows& rows, ClusterPorts& ports, FlowControl& flow, Clocks& clocks, Logger log,
+             std::uint64_t writer, ClusterId cluster)
+      : rows_(rows),
+        ports_(ports),
+        flow_(flow),
+        clocks_(clocks),
+        log_(log),
+        writer_(writer),
+        cluster_(cluster) {}
 
   /// The stamp for a row that is written here now.
   RowStamp stamp(std::uint64_t time) {
     version_vector_.raise(writer_, time);
+    last_stamp_time_ = time;
     return {time, writer_};
   }
+  std::uint64_t last_stamp_time() const { return last_stamp_time_; }
+  /// The version vector of a live peer shows that it has what was written here up to that time.
+  bool is_seen_by_peer(std::uint64_t time) const;
 
   /// Deletions in another cluster do not apply in this one: a joining node contributes rows and deletes none.
   void belong_to(ClusterId cluster);
@@ -67,6 +78,10 @@ class SharedSync final : public Deletions {
   void handle(const std::string& node, const wire::SharedDigest& frame, Now now);
   void handle(const std::string& node, const wire::SharedRequest& frame);
   void handle(const std::string& node, const wire::SharedPart& frame, Now now);
+  /// A large part takes long on a slow link, which is no reason to abandon a pull.
+  void piece_arrived(const std::string& node, Now now) {
+    if (node == pulling_from_) pull_deadline_ = now.mono + pull_wait;
+  }
   void tick(Now now);
   /// Sends one more part to a peer that pulls. True: call again without waiting for an event.
   [[nodiscard]] bool end_of_turn();
@@ -131,11 +146,13 @@ class SharedSync final : public Deletions {
 
   SharedRows& rows_;
   ClusterPorts& ports_;
+  FlowControl& flow_;
   Clocks& clocks_;
   const Logger log_;
   std::uint64_t writer_;
   ClusterId cluster_;  ///< to which version_vector_ belongs
   VersionVector version_vector_;
+  std::uint64_t last_stamp_time_ = 0;
   std::uint64_t forgotten_until_ = 0;  ///< set by forget_until()
   std::map<std::string, Peer> peers_;
   std::map<std::string, VersionVector> known_;  ///< other nodes' vectors, also of those that are down

@@ -122,6 +122,8 @@ struct Config {
   Duration autoclean = std::chrono::minutes(5);          ///< cluster.autoclean; 0: never
   /// Fewer offline sessions than this stay where they were promoted. The simulator lowers it.
   std::size_t spread_sessions_min = 100;
+  /// See cluster::FlowControl. The simulator changes it.
+  std::size_t bulk_budget_min = 8 * 1024;
   Duration handover_wait = std::chrono::seconds(20);  ///< cluster.handover_wait: at a shutdown
   std::size_t handover_rate = 1000;                   ///< cluster.handover_rate: sessions per second
   std::size_t evacuation_rate = 100;                  ///< cluster.evacuation_rate: clients per second

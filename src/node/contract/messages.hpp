@@ -336,7 +336,11 @@ struct DelayDone {
 struct DelayedRefusal {
   broker::PublishRefusal refusal = broker::PublishRefusal::none;
 };
-/// The change of a RetainRequest is on disk, or needs no write.
+/// While it is on, publishers of retained messages are not read: the links to other nodes are too slow.
+struct TablesCongested {
+  bool on = false;
+};
+/// The change of a RetainRequest is on disk and on a second node, or needs no write.
 struct Retained {
   Token token = 0;
   broker::PublishRefusal refusal = broker::PublishRefusal::none;
@@ -532,6 +536,7 @@ using ToWorker =
           KeepExpired, ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, RepeatReplay,
           DrainGroups, ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues,
           TrimSurplus, HandOverHints, FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed,
-          ToWorkerIntegration, ToWorkerQueues, ToWorkerStreams, CommandsDone, AccessPolicyFailed>;
+          ToWorkerIntegration, ToWorkerQueues, ToWorkerStreams, CommandsDone, AccessPolicyFailed,
+          TablesCongested>;
 
 }  // namespace meshmq::node

@@ -30,9 +30,14 @@ void PublishWaits::confirm(Token token) {
 
 void PublishWaits::retained(const Retained& m) {
   const auto it = pending_.find(m.token);
-  if (it == pending_.end() || it->second.retained == 0) return;
-  --it->second.retained;
-  if (it->second.refusal == broker::PublishRefusal::none) it->second.refusal = m.refusal;
+  MESHMQ_ASSERT(it != pending_.end() && it->second.retained != 0,
+                "a publish waits for its retained messages");
+  PendingPublish& pending = it->second;
+  --pending.retained;
+  // If the journal is late too, its rule applies: an MQTT 3 publisher gets no answer.
+  const bool journal_decides =
+      m.refusal == broker::PublishRefusal::disk && (pending.commits != 0 || pending.journal_was_late);
+  if (pending.refusal == broker::PublishRefusal::none && !journal_decides) pending.refusal = m.refusal;
   conclude(it);
 }
 
@@ -66,10 +71,7 @@ void PublishWaits::time_out(Pending::iterator it, Now now) {
     deadlines_.emplace_back(now.mono + worker_.config.forward_ack_wait, token);
     return;
   }
-  // If the journal is late too, its rule applies: an MQTT 3 publisher gets no answer.
-  if (std::exchange(pending.retained, 0) != 0 && !journal_is_late &&
-      pending.refusal == broker::PublishRefusal::none)
-    pending.refusal = broker::PublishRefusal::disk;
+  pending.journal_was_late = pending.journal_was_late || journal_is_late;
   if (std::exchange(pending.confirmations, 0) != 0 && handoff_.save_overdue(now)) {
     wait_for_handoff(token, now);
     if (!journal_is_late) deadlines_.emplace_back(now.mono + worker_.config.forward_ack_wait, token);

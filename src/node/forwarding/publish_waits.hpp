@@ -20,17 +20,16 @@ class PublishWaits {
   PublishWaits(const WorkerContext& worker, HintedHandoff& handoff, const Now& now)
       : worker_(worker), handoff_(handoff), now_(now) {}
 
-  /// Waits for this many other nodes and, with `retained`, for the table of retained messages. False: there
-  /// is nothing to wait for.
-  bool wait_for(Token token, std::uint32_t nodes, bool retained, Now now) {
-    if (nodes == 0 && !retained) return false;
-    PendingPublish& pending = pending_for(token, now);
-    pending.confirmations += nodes;
-    pending.retained += retained ? 1 : 0;
+  /// Waits for this many other nodes. False: there is nothing to wait for.
+  bool wait_for(Token token, std::uint32_t nodes, Now now) {
+    if (nodes == 0) return false;
+    pending_for(token, now).confirmations += nodes;
     return true;
   }
   void add_nodes(Token token, std::uint32_t nodes);
   void confirm(Token token);
+  /// Waits for the table of retained messages, which has a time-out of its own.
+  void wait_for_retained(Token token) { ++pending_for(token, now_).retained; }
   void retained(const Retained& m);
   /// Waits for the table of delayed messages, which has a time-out of its own.
   void wait_for_delayed(Token token) { ++pending_for(token, now_).delayed; }
@@ -64,6 +63,7 @@ class PublishWaits {
     std::uint32_t commits = 0;        ///< of this node's journal
     std::uint32_t retained = 0;
     std::uint32_t delayed = 0;
+    bool journal_was_late = false;
     broker::PublishRefusal refusal = broker::PublishRefusal::none;
   };
   using Pending = std::unordered_map<Token, PendingPublish>;

@@ -12,13 +12,32 @@ ReplicaLink::ReplicaLink(ReplicationContext& context, std::string node)
       budget_(context.config.broker.paging.link_bytes) {}
 
 void ReplicaLink::send_rows(replica_wire::Rows rows, Now now) {
-  const std::size_t piece_bytes = context_.config.broker.paging.link_bytes / 2;
-  for (; rows.rows.size() > piece_bytes; rows.rows.remove_prefix(piece_bytes))
-    unsent_.push_back({replica_wire::encode(replica_wire::Rows{.replica = rows.replica,
-                                                               .rows = rows.rows.substr(0, piece_bytes)}),
-                       0, true});
-  unsent_.push_back({replica_wire::encode(rows), rows.number, true});
-  flush(now);
+  if (unsent_.empty() && send_pieces(rows, now)) return;
+  std::string rest(std::exchange(rows.rows, {}));
+  unsent_.push_back({std::move(rest), rows});
+}
+
+bool ReplicaLink::send_pieces(replica_wire::Rows& rows, Now now) {
+  cluster::FlowControl& flow = context_.cluster.flow();
+  while (budget_.room(now.mono) != 0) {
+    const std::size_t piece_bytes = std::min(context_.config.broker.paging.link_bytes / 2,
+                                             flow.piece_bytes(node_, cluster::Flow::replica));
+    if (piece_bytes == 0) break;
+    const bool is_last = rows.rows.size() <= piece_bytes;
+    std::string frame = replica_wire::encode(
+        is_last ? rows
+                : replica_wire::Rows{.replica = rows.replica, .rows = rows.rows.substr(0, piece_bytes)});
+    const std::size_t bytes = frame.size();
+    if (paced_) {
+      budget_.charge(bytes);
+      unconfirmed_.push_back({is_last ? rows.number : 0, bytes});
+    }
+    (void)context_.cluster.send_message(node_, std::move(frame));
+    flow.charge(node_, cluster::Flow::replica, bytes);
+    if (is_last) return true;
+    rows.rows.remove_prefix(piece_bytes);
+  }
+  return false;
 }
 
 void ReplicaLink::send_behind_rows(const replica_wire::Frame& frame) {
@@ -38,11 +57,15 @@ void ReplicaLink::confirm(std::uint64_t number, Now now) {
 void ReplicaLink::flush(Now now) {
   for (; !unsent_.empty() && budget_.room(now.mono) != 0; unsent_.pop_front()) {
     Unsent& next = unsent_.front();
-    if (paced_ && next.is_rows) {
-      budget_.charge(next.frame.size());
-      unconfirmed_.push_back({next.number, next.frame.size()});
+    if (!next.head) {
+      (void)context_.cluster.send_message(node_, std::move(next.bytes));
+      continue;
     }
-    (void)context_.cluster.send_message(node_, std::move(next.frame));
+    replica_wire::Rows rest = *next.head;
+    rest.rows = std::string_view(next.bytes).substr(next.sent);
+    if (send_pieces(rest, now)) continue;
+    next.sent = next.bytes.size() - rest.rows.size();
+    return;
   }
 }
 

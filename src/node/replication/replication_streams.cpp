@@ -167,6 +167,7 @@ void ReplicationStreams::advance(Now now) {
   lag_ = Duration(0);
   for (auto it = streams_.begin(); it != streams_.end();) {
     auto& [node, stream] = *it++;
+    stream.link->flush(now);
     if (stream.stage == Stage::syncing && stream.began + snapshot_wait <= now.mono) stream.in_sync = false;
     if (stream.behind && stream.unanswered.empty()) catch_up(node, stream, now);
     if (stream.unanswered.empty()) continue;

@@ -2,6 +2,7 @@
 // Confirms an operator's change once all nodes and the disk have it.
 
 #include <cstdint>
+#include <deque>
 #include <map>
 
 #include "base/time.hpp"
@@ -33,7 +34,8 @@ class OperatorWrites final : public ControlPart {
   std::uint64_t count() const;
   std::uint64_t access_count() const;
   /// Ends in ControlPorts::operation_done(). Waits first until all running nodes have everything written so
-  /// far (at most cluster.suback_wait), and then until the disk has it (at most cluster.forward_ack_wait).
+  /// far (at most cluster.suback_wait for a silent one), and then until the disk has it (at most
+  /// cluster.forward_ack_wait).
   void await(OperationId operation, Now now);
   /// Ends in ControlPorts::operation_done() after `duration`.
   void start_timer(OperationId operation, Duration duration) {
@@ -43,12 +45,18 @@ class OperatorWrites final : public ControlPart {
   bool answer_waiting(Now now) override;
 
  private:
+  struct Write {
+    OperationId operation;
+    std::uint64_t entry = 0;
+  };
+
   const Config& config_;
   ControlPorts& ports_;
   const SharedWriter& writer_;
   const StoreWriter& store_;
   DiskWatch& disk_;
-  PeerGate<OperationId> peer_gate_;
+  PeerGate<Write> peer_gate_;
+  std::deque<Write> deferred_;
   DiskGate<OperationId> disk_gate_;
   std::multimap<TimePoint, OperationId> timers_;
   Now last_turn_{};

@@ -45,6 +45,11 @@ class StoreWriter {
   /// When end_of_turn() must be called again for deferred changes, if there are any.
   std::optional<TimePoint> deferred_until() const;
 
+  /// The next batch has only deferred changes, and waits for more.
+  bool is_gathering(Now now) const {
+    return !next_.empty() && not_urgent_ == last_ && now.mono < delay_ends_;
+  }
+
   /// While it is held, no batch is submitted: see backup::WriteHold.
   void set_held(bool held) { held_ = held; }
 

@@ -255,10 +255,9 @@ RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken to
     world_.observation.taps.add(message);
   bool stored = false;
   if (message->retain()) {
-    // A message that is not routed cannot wait for the disk.
-    const bool silent = message->payload().empty() && world_.config.stop_publish_clear;
-    stored = world_.node.retained.retain(message, silent ? PublishToken() : token);
-    if (silent) return {.matched = true};
+    stored = world_.node.retained.retain(message, token);
+    if (message->payload().empty() && world_.config.stop_publish_clear)
+      return {.matched = true, .settled = !stored};
     if (!message->payload().empty()) ++metrics.messages_retained;
   }
   RouteResult result = distribute(message, token, stored, now);

@@ -14,6 +14,7 @@ namespace meshmq::node {
 void SessionDirectory::publish(ClientKey key, const OwnSession& own) {
   own_.put(key, own);
   context_.ports.publish_row(key, {own.stamp, own.void_before});
+  if (on_publish) on_publish(own.client_id);
 }
 
 RowStamp SessionDirectory::register_session(const std::string& client_id, RowStamp stamp, bool clean_start) {

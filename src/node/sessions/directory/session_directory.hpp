@@ -71,6 +71,8 @@ class SessionDirectory {
 
   /// Called when a client has connected, or its session has ended or left.
   std::function<void(std::string_view client_id)> on_change;
+  /// Called when a session of this node is registered, restored or promoted.
+  std::function<void(const std::string& client_id)> on_publish;
   /// Called with each row that is set; the node is empty for our own.
   std::function<void(ClientKey, std::string_view node, RowStamp)> on_row;
   /// Whether the client is connected to this node, with a will.

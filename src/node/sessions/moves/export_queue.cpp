@@ -8,7 +8,7 @@ namespace meshmq::node {
 void ExportQueue::wait(const std::string& client_id, const std::string& node, bool client_waits,
                        std::size_t bytes) {
   erase(client_id);
-  if (!destinations_.contains(node)) destinations_.emplace(node, Destination{ByteBudget(minimum_)});
+  if (!destinations_.contains(node)) destinations_.emplace(node, Destination{cluster::ByteBudget(minimum_)});
   Destination& to = destinations_.at(node);
   const Rank rank{!client_waits, bytes, ++last_ticket_};
   to.waiting[rank] = client_id;

@@ -8,7 +8,7 @@
 #include <tuple>
 #include <unordered_map>
 
-#include "node/contract/byte_budget.hpp"
+#include "cluster/contract/byte_budget.hpp"
 
 namespace meshmq::node {
 
@@ -44,7 +44,7 @@ class ExportQueue {
  private:
   using Rank = std::tuple<bool, std::size_t, std::uint64_t>;
   struct Destination {
-    ByteBudget budget;
+    cluster::ByteBudget budget;
     std::map<Rank, std::string> waiting{};
   };
   struct Move {

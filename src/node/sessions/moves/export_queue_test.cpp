@@ -35,7 +35,7 @@ TEST_F(ExportTurns, TheBudgetFollowsTheConfirmations) {
     return bytes;
   };
   for (const std::size_t bytes : {1000U, 1000U, 2000U, 4000U}) EXPECT_EQ(page(), bytes);
-  now.mono += ByteBudget::window;
+  now.mono += cluster::ByteBudget::window;
   EXPECT_EQ(page(), 1000U);
 }
 
