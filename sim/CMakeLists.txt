@@ -113,6 +113,8 @@ meshmq_sim_test(tables SEEDS 100 OPTIONS --tables)
 meshmq_sim_failure(tables_without_second_copy "has lost the retained change" --tables --without-second-copy --seeds 20)
 meshmq_sim_failure(tables_without_flow_control "has lost its lease" --tables --without-flow-control --seeds 20)
 meshmq_sim_test(flow_control SEEDS 100 OPTIONS --combined --with flow_control,retained,delayed)
+meshmq_sim_test(wrong_clock SEEDS 60 OPTIONS --wrong-clock)
+meshmq_sim_failure(wrong_clock_trusted "the stream has kept" --wrong-clock --trust-clocks --seeds 10)
 meshmq_sim_test(backends SEEDS 20 OPTIONS --backends)
 meshmq_sim_test(rights SEEDS 100 OPTIONS --rights)
 

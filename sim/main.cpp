@@ -24,6 +24,7 @@
 #include "sim/scenarios/rights.hpp"
 #include "sim/scenarios/streams.hpp"
 #include "sim/scenarios/tables.hpp"
+#include "sim/scenarios/wrong_clock.hpp"
 #include "sim/simulation.hpp"
 
 namespace {
@@ -41,6 +42,8 @@ struct Scenarios {
   bool hanging = false;
   bool parking = false;
   bool streams = false;
+  bool wrong_clock = false;
+  bool trust_clocks = false;
   bool backends = false;
   bool backups = false;
   bool without_hold = false;
@@ -69,6 +72,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.hanging) return Hanging(seed, options.verbose).run();
   if (scenarios.parking) return run_parking(seed, options.verbose);
   if (scenarios.streams) return run_streams(seed, options.verbose);
+  if (scenarios.wrong_clock) return run_wrong_clock(seed, scenarios.trust_clocks, options.verbose);
   if (scenarios.rights) return run_rights(seed, options.verbose);
   if (scenarios.tables) return run_tables(seed, scenarios.table_defects, options.verbose);
   if (scenarios.backends) return run_backends(seed, options.verbose);
@@ -129,6 +133,11 @@ void add_other_modes(CLI::App& app, Scenarios& scenarios) {
   app.add_flag("--hanging", scenarios.hanging, "a node stands still while clients subscribe elsewhere");
   app.add_flag("--parking", scenarios.parking, "some keys of a queue and a sink are stuck");
   app.add_flag("--streams", scenarios.streams, "clients read a stream through moves, crashes and partitions");
+  CLI::Option* wrong_clock =
+      app.add_flag("--wrong-clock", scenarios.wrong_clock, "one clock is wrong by weeks");
+  app.add_flag("--trust-clocks", scenarios.trust_clocks,
+               "run on the system clocks, to see that the check finds a loss")
+      ->needs(wrong_clock);
   app.add_flag("--rights", scenarios.rights, "rights are withdrawn and restored while sessions move");
   app.add_flag("--backends", scenarios.backends, "a backend of access is slow, dies and comes back");
 }

@@ -219,8 +219,14 @@ Process::Process(Universe& universe, Network& network, Random& random, node::Con
 
 Process::~Process() = default;
 
-void Process::start() {
+void Process::start(ClockSetup clock) {
   for (std::uint16_t i = 0; i < config_.workers; ++i) shells_.push_back(std::make_unique<Shell>(*this, i));
+  if (!clock.is_trusted) {
+    clock_image_ = clock.image;
+    clock_.emplace(clock.image != nullptr ? *clock.image : std::string(), system_now(), Logger(this));
+    time_base_ = clock_->base();
+    for (const auto& shell : shells_) shell->worker().broker().set_time({clock_->time()}, now());
+  }
   control_ = std::make_unique<node::Control>(config_, image_, incarnation_, routes_, *this, Logger(this),
                                              random_.next(), now());
   for (const bool journal : {true, false}) {
@@ -304,14 +310,27 @@ void Process::control_turn() {
   after(static_cast<Micros>(random_.below(300)), [this] {
     control_turn_due_ = false;
     if (control_->end_of_turn(now())) control_turn();
+    if (clock_ && control_->time_needs_review(*clock_)) review_time();
     check(control_->check());
     if (const auto due = control_->next_turn())
       after((*due - now().mono).count() * 1000, [this] { control_turn(); });
   });
 }
 
+void Process::review_time() {
+  const auto change = control_->review_time(*clock_, system_now());
+  time_base_ = clock_->base();
+  if (change) {
+    for (const auto& shell : shells_)
+      shell->run([&](node::Worker& w, Now now) { w.broker().set_time(*change, now); });
+    control_turn();
+  }
+  if (clock_image_ != nullptr) *clock_image_ = clock_->image(system_now());
+}
+
 void Process::tick() {
   for (const auto& shell : shells_) shell->run([](node::Worker& w, Now now) { w.tick(now); });
+  if (clock_) review_time();
   with_control([](node::Control& control, Now now) { control.tick(now); });
   after(tick_interval, [this] { tick(); });
 }

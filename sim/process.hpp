@@ -13,6 +13,7 @@
 #include "base/seeded_entropy.hpp"
 #include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
+#include "node/trusted_clock.hpp"
 #include "node/worker.hpp"
 #include "sim/disk.hpp"
 #include "sim/network.hpp"
@@ -88,6 +89,12 @@ inline broker::Paging paging_of(std::uint64_t seed) {
           .reading_bytes = 1000 * scale};
 }
 
+/// How a process treats its wall clock.
+struct ClockSetup {
+  std::string* image = nullptr;  ///< the stored time, which outlives the process; nullptr: none is stored
+  bool is_trusted = false;       ///< node time is the system clock's, whatever that shows
+};
+
 class Process final : public LinkEnd,
                       public node::ControlPorts,
                       public LogSink,
@@ -97,7 +104,7 @@ class Process final : public LinkEnd,
           std::uint64_t incarnation, const std::string& image);
   ~Process() override;
   /// Second half of the construction: needs shared_from_this().
-  void start();
+  void start(ClockSetup clock = {});
 
   node::Control& control() { return *control_; }
   node::Worker& worker(std::size_t i);
@@ -176,11 +183,13 @@ class Process final : public LinkEnd,
     std::string dialed{};  ///< the peer, if this node has opened the link
   };
 
-  Now now() const {
+  Now system_now() const {
     Now now = universe_.scheduler.now();
     now.wall += skew_;
     return now;
   }
+  Now now() const { return time_base_.at(system_now()); }
+  void review_time();
   /// Runs `action` at this time, unless the process has died by then; if it stands still, when it goes on.
   void at(Micros when, std::function<void()> action);
   void after(Micros delay, std::function<void()> action) {
@@ -224,6 +233,9 @@ class Process final : public LinkEnd,
   bool invariant_broken_ = false;
   std::vector<std::function<void()>> held_;  ///< what has come since
   WallMillis skew_ = 0;
+  std::optional<node::TrustedClock> clock_;
+  TimeBase time_base_;
+  std::string* clock_image_ = nullptr;
 };
 
 }  // namespace meshmq::sim

@@ -35,14 +35,14 @@ node::Config Scenario::next_node(std::uint64_t workers_max) {
   return config;
 }
 
-std::shared_ptr<Process> Scenario::launch(node::Config config, std::uint64_t incarnation) {
+std::shared_ptr<Process> Scenario::launch(node::Config config, std::uint64_t incarnation, ClockSetup clock) {
   config.broker.paging = paging_;
   config.spread_sessions_min = paging_.front.messages;
   auto process =
       std::make_shared<Process>(*this, network_, random_, config, incarnation, images_[config.name]);
   processes_[config.name] = process;
   process->set_skew(clock_errors_[config.name]);
-  process->start();
+  process->start(clock);
   return process;
 }
 

@@ -45,7 +45,7 @@ class Scenario : public Universe {
   /// Names one more node, with up to so many workers.
   node::Config next_node(std::uint64_t workers_max);
   /// A node begins, with what its disk has kept.
-  std::shared_ptr<Process> launch(node::Config config, std::uint64_t incarnation);
+  std::shared_ptr<Process> launch(node::Config config, std::uint64_t incarnation, ClockSetup clock = {});
   /// It dies. Nothing if it does not run.
   void kill(const std::string& node);
   /// All others join the first node, one in a second.

@@ -174,6 +174,7 @@ meshmq_e2e_test(clustering/pause_minority_members)
 meshmq_e2e_test(clustering/readiness)
 meshmq_e2e_test(clustering/rejoining)
 meshmq_e2e_test(clustering/rolling_changes)
+meshmq_e2e_test(clustering/wrong_clock)
 
 meshmq_e2e_test(durability/lost_site)
 meshmq_e2e_test(durability/online_backup threads)

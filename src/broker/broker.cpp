@@ -250,6 +250,15 @@ void Broker::reconfigure(const Config& config) {
   parts_->unused_zones.collect();
 }
 
+void Broker::set_time(const TimeChange& change, Now now) {
+  parts_->world.delivery.set_time(change.time);
+  if (change.step) parts_->transfer.time_stepped(*change.step, now);
+}
+
+const NodeTime& Broker::time() const {
+  return parts_->world.delivery.time();
+}
+
 void Broker::set_memory_use(MemoryUse use) {
   World& world = parts_->world;
   world.allowance = allowance(use);

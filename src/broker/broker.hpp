@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/node_time.hpp"
 #include "base/time.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/messages/publish_refusal.hpp"
@@ -125,6 +126,9 @@ class Broker {
   /// they started with, and sessions those of their last connection; what Config marks "node" applies at
   /// once.
   void reconfigure(const Config& config);
+  /// See TimeChange for when to call it.
+  void set_time(const TimeChange& change, Now now);
+  const NodeTime& time() const;
   /// Sets the node's current memory pressure.
   void set_memory_use(MemoryUse use);
 

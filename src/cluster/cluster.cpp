@@ -186,7 +186,7 @@ void Cluster::handle(const std::string& node, const wire::Hello& frame, Now now)
   p.rejection.reset();
   p.features = frame.features & wire::features;
   quorum_->greeted(node, (frame.features & wire::feature_quorum) != 0);
-  if (frame.sent_at != 0) world_.clocks.told(node, frame.sent_at);
+  if (frame.sent_at != 0) world_.clocks.told(node, frame.sent_at, frame.system_ahead);
   for (const auto& [name, record] : frame.records) world_.clock.observe(record.stamp);
   if (frame.cluster == world_.membership.id())
     members_.handle(node, wire::View{frame.cluster, frame.records}, now);
@@ -355,9 +355,11 @@ std::string_view Cluster::rack_of(const std::string& node) const {
   return peer == nullptr ? std::string_view() : std::string_view(peer->rack);
 }
 
-void Cluster::clock_stepped(WallMillis by, Now now) {
+void Cluster::clock_changed(WallMillis by, WallMillis system_ahead, Now now) {
   world_.clocks.set(now.wall);
-  world_.clocks.stepped(by);
+  world_.clocks.changed(by, system_ahead);
+  // Later stamps must not fall below TimeStep::rows_from, even if nothing has been written so far.
+  if (by < -clock_tolerance) (void)world_.clock.next(now.wall - by);
   // Peers convert the times in our rows: replace all their samples before the next row reaches them.
   for (std::size_t i = 0; i < Clocks::sample_count; ++i) world_.shared_sync.announce_to_all();
 }

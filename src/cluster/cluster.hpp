@@ -144,8 +144,8 @@ class Cluster {
 
   // --- inspection
   const Clocks& clocks() const { return world_.clocks; }
-  /// This node's clock jumped forward by the given amount.
-  void clock_stepped(WallMillis by, Now now);
+  /// See Clocks::changed().
+  void clock_changed(WallMillis by, WallMillis system_ahead, Now now);
   const Membership& membership() const { return world_.membership; }
   bool running(const std::string& node) const { return world_.running(node); }
   /// Whether a member was reached at any time since the start.

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "cluster/cluster.hpp"
@@ -21,9 +22,12 @@ std::string text_of(const std::vector<ClockDifference>& clocks) {
 
 std::vector<ClockDifference> clocks_apart(const cluster::Cluster& cluster) {
   std::vector<ClockDifference> result;
+  const cluster::Clocks& clocks = cluster.clocks();
   for (const std::string& node : cluster.membership().others()) {
-    if (cluster.running(node) && cluster.clocks().is_apart_from(node))
-      result.push_back({node, -cluster.clocks().ahead_of(node) / 1000});
+    // Of the system clocks, which the operator can correct.
+    const WallMillis ahead = clocks.system_ahead_at(node) - clocks.ahead_of(node) - clocks.system_ahead();
+    if (cluster.running(node) && std::abs(ahead) > cluster::Clocks::apart)
+      result.push_back({node, ahead / 1000});
   }
   return result;
 }

@@ -74,8 +74,13 @@ void Control::memory(MemoryReading reading, Now now) {
   if (!parts_->memory.look(reading, now)) return;
   tell_workers(parts_->ports, parts_->config.workers, MemoryChanged{parts_->memory.use()});
 }
+std::optional<TimeChange> Control::review_time(TrustedClock& clock, Now system) {
+  return parts_->clock_watch.review(clock, parts_->opening.has_waited() && !paused(), system);
+}
+bool Control::time_needs_review(const TrustedClock& clock) const {
+  return parts_->clock_watch.is_urgent(clock);
+}
 void Control::tick(Now now) {
-  parts_->upkeep.watch_clock(now);
   parts_->cluster.tick(now);
   if (parts_->cluster.quorum().enabled()) pass_on(now);
   parts_->list.tick(now);
@@ -220,6 +225,9 @@ bool Control::alone() const {
 }
 bool Control::is_late(const std::string& member) const {
   return parts_->cluster.replicator().is_late(member);
+}
+WallMillis Control::now_for_credentials(Now now) const {
+  return parts_->cluster.clocks().now_for_credentials(now.wall);
 }
 cluster::DiscoveryStatus Control::discovery() const {
   return parts_->discovery.status();

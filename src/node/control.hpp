@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/node_time.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "cluster/contract/heal_record.hpp"
@@ -28,6 +29,7 @@
 namespace meshmq::node {
 
 struct ControlParts;
+class TrustedClock;
 namespace backup {
 class LastBackup;
 class WriteHold;
@@ -64,6 +66,11 @@ class Control {
   void called_back(const std::string& node, const std::optional<cluster::LinkFailure>& failure, Now now);
   /// Reports the memory use; call at least with every tick.
   void memory(MemoryReading reading, Now now);
+  /// Lets the clock decide, and applies its decision here. Call before every tick. The shell then passes the
+  /// result to every Broker, and puts TrustedClock::base() into effect.
+  std::optional<TimeChange> review_time(TrustedClock& clock, Now system);
+  /// Check after every end_of_turn(): the review must precede the data of a peer that has another time.
+  bool time_needs_review(const TrustedClock& clock) const;
   /// Call at least every 100 ms.
   void tick(Now now);
   /// Ends a batch of events: commits routes, and sends new log entries and acknowledgements, once for the
@@ -144,6 +151,8 @@ class Control {
   bool alone() const;
   /// That member has not acknowledged this node's rows in time.
   bool is_late(const std::string& member) const;
+  /// See NodeTime::now_for_credentials().
+  WallMillis now_for_credentials(Now now) const;
   cluster::DiscoveryStatus discovery() const;
   /// Oldest first.
   const std::deque<cluster::HealRecord>& heal_log() const;

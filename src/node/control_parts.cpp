@@ -66,7 +66,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),
       pause({config, ports, cluster, discovery, opening, copies, submissions, wills, alarms, log}, now),
       clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
-      upkeep(cluster, durable, messages.delayed(), jobs, alarms, log, now),
+      upkeep(cluster, durable, jobs, alarms),
       integration(lane_context()),
       list(std::apply([](auto&... part) { return std::vector<ControlPart*>{&part...}; }, all()), log) {
   MESHMQ_ASSERT(tables.has_all_tables(), "every shared table is owned by a part");

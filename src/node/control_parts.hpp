@@ -17,6 +17,7 @@
 #include "node/backup/write_hold.hpp"
 #include "node/calls/peer_calls.hpp"
 #include "node/calls/worker_queries.hpp"
+#include "node/clock_watch.hpp"
 #include "node/cluster_leave.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/config.hpp"
@@ -169,6 +170,7 @@ struct ControlParts {
   MinorityPause pause;
   CleanStop clean_stop;
   Upkeep upkeep;
+  ClockWatch clock_watch{cluster, restoring, durable, messages.delayed(), jobs, alarms};
   IntegrationPart integration;
   QueueControl queues{lane_context(), [this](std::string_view lane) { return listing.has_route(lane); }};
   StreamControl streams{lane_context(), [this](std::string_view lane) { return listing.has_route(lane); }};

@@ -53,9 +53,10 @@ class Restoring final : public ControlPart {
   bool over() const { return workers_.empty() && !routes_due_; }
   /// The sessions are restored, except for those that have failed over.
   bool settled() const { return over() && replication_.ready(); }
+  /// How long expired sessions are kept, so that the peers can report which have continued without this node.
+  Duration grace() const;
 
  private:
-  Duration grace() const;
   Result<void> load_row(std::string_view key, std::string_view value);
   Result<void> load_session(std::string_view client_id, std::string_view record);
 

@@ -21,9 +21,9 @@ TEST(TableJobs, RetainedMessagesLookAdjustedAsSoonAsTheClockSteps) {
   for (std::size_t n = 0; n < messages; ++n) put(std::to_string(n), 1);
   std::set<std::string> saved;
   const auto save = [&](std::string_view topic, auto...) { saved.emplace(topic); };
-  store.clock_stepped(10'000, save);
+  store.clock_stepped({.by = 10'000}, save);
   put("999", 10'001);
-  store.clock_stepped(20'000, save);
+  store.clock_stepped({.by = 20'000}, save);
   EXPECT_LE(saved.size(), messages / 2 + 1);
   EXPECT_EQ(store.find("998")->created_at(), 30'001);
   EXPECT_EQ(store.match("997", 30'500).size(), 1U);
@@ -43,12 +43,12 @@ TEST(TableJobs, DelayedMessagesKeepTheirDelayThroughOverlappingClockSteps) {
     delayed.emplace(config, write, Logger(), Now());
     for (std::uint64_t id = 1; id <= 20; ++id)
       delayed->add(mqtt::Message::make({.topic = "t", .id = id}), 1000, {});
-    delayed->clock_stepped(10'000);
+    delayed->clock_stepped({.by = 10'000});
     Budget budget(5 * Budget::heavy_row);
     EXPECT_FALSE(delayed->continue_clock_step(budget, {}));
     EXPECT_EQ(writes, 30U);
     delayed->tick({}, true, [](auto...) { ADD_FAILURE() << "published early"; }, {{}, 10'000});
-    delayed->clock_stepped(second_step);
+    delayed->clock_stepped({.by = second_step});
     while (!delayed->continue_clock_step(budget, {})) budget = Budget(1);
     ASSERT_EQ(delayed->size(), 20U);
     for (const DelayedMessage& one : delayed->list()) EXPECT_EQ(one.due, 11'000 + second_step);

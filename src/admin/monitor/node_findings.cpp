@@ -99,6 +99,7 @@ constexpr AlarmRemedy alarm_remedies[] = {
     {"forward_buffer_full/", Severity::serious, "Repair the link, or start or remove that node."},
     {"auth_backend_down/", Severity::serious, "Repair the backend; see `meshmq_ctl auth status`."},
     {"resource/", Severity::warning, "Repair the destination; see `meshmq_ctl sinks list`."},
+    {"clock_in_doubt", Severity::warning, "Check this machine's clock, and start the other nodes."},
     {"clocks", Severity::warning, "Synchronize the clocks with NTP."},
     {"high_", Severity::advice, "If this lasts, use a larger machine or add nodes."},
     {"", Severity::warning, "Look this alarm up under \"Monitoring\" in the manual."},

@@ -257,7 +257,7 @@ void Delivery::send_deferred(Session& session, Now now) {
 }
 
 void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
-  if (outgoing.message->expired(now.wall)) {
+  if (has_expired(*outgoing.message, now)) {
     drop(session, outgoing, Discard::expired);
     return;
   }
@@ -265,7 +265,8 @@ void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
   const QoS qos = outgoing.qos;
   const PublishForm form{session.version, qos, outgoing.retain};
   const TopicForm topic = session.extras ? seen(session.extras->view, *outgoing.message) : TopicForm{};
-  const FramePtr frame = encode_publish(*outgoing.message, form, outgoing.subscription_ids, now.wall, topic);
+  const FramePtr frame = encode_publish(*outgoing.message, form, outgoing.subscription_ids,
+                                        expiry_clock(*outgoing.message, now), topic);
   if (!frame || frame->size() > session.packet_bytes_max) {
     if (session.extras) unsee(session.extras->view, topic);
     return drop(session, outgoing, Discard::too_large);
@@ -288,7 +289,8 @@ std::optional<mqtt::PacketId> Delivery::send_leased(Session& session, Outgoing o
   const PublishForm form{session.version, outgoing.qos, outgoing.retain};
   TopicForm topic;
   if (session.extras) topic.hidden = session.extras->view.hidden(message.topic());
-  const FramePtr frame = encode_publish(message, form, outgoing.subscription_ids, now.wall, topic);
+  const FramePtr frame =
+      encode_publish(message, form, outgoing.subscription_ids, expiry_clock(message, now), topic);
   if (!frame || frame->size() > session.packet_bytes_max) return std::nullopt;
   note_sent(session, message, form.qos, now);
   mqtt::PacketId packet_id = 0;
@@ -319,7 +321,8 @@ bool Delivery::send_again(Session& session, const InflightEntry& entry, Now now)
   const PublishForm form{session.version, outgoing.qos, outgoing.retain, true};
   TopicForm topic;
   if (session.extras) topic.hidden = session.extras->view.hidden(outgoing.message->topic());
-  const FramePtr frame = encode_publish(*outgoing.message, form, outgoing.subscription_ids, now.wall, topic);
+  const FramePtr frame = encode_publish(*outgoing.message, form, outgoing.subscription_ids,
+                                        expiry_clock(*outgoing.message, now), topic);
   if (!frame || frame->size() > session.packet_bytes_max) return false;
   send(session, frame, entry.packet_id);
   count_publish_sent(metrics_, outgoing.qos, frame->size(), 1);
@@ -523,6 +526,8 @@ void Delivery::slow_producers(Session& session, const mqtt::Message& newest, Now
 void Delivery::sweep(Session& session, Now now) {
   if (!session.queue || session.queue->earliest_expiry() == never_expires) return;
   MessageQueue& queue = *session.queue;
+  // The index of a queue has deadlines, but not the stamps that they come from.
+  now.wall = time_.now_for_all_since(session.created_at, now.wall);
   const std::size_t paged_max = config_.paging.bulk.messages;
   const std::vector<Removed> expired = queue.take_expired(now.wall, paged_max);
   for (const Removed& removed : expired) {
@@ -536,7 +541,8 @@ void Delivery::sweep(Session& session, Now now) {
 // ---------------------------------------------------------------- accounting
 
 void Delivery::drop_evicted(Session& session, const Removed& removed, Discard why, Now now) {
-  const bool expired = removed.entry.expires_at <= now.wall;
+  const bool expired = removed.entry.expires_at <= now.wall &&
+                       removed.entry.expires_at <= time_.now_for_all_since(session.created_at, now.wall);
   const bool acknowledged = !expired && removed.entry.qos != mqtt::QoS::at_most_once;
   journal_.discard(session, removed, !acknowledged);
   count_drop(session, removed.entry.topic, removed.message.get(), expired ? Discard::expired : why);

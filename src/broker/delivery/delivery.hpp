@@ -6,6 +6,7 @@
 #include <map>
 #include <string_view>
 
+#include "base/node_time.hpp"
 #include "base/time.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/messages/outgoing.hpp"
@@ -62,6 +63,13 @@ class Delivery {
 
   /// The configuration has changed. Existing sessions keep the settings of their zone.
   void reconfigured() { upgrades_qos_ = upgrades_qos_ || in_some_zone(config_); }
+
+  const NodeTime& time() const { return time_; }
+  void set_time(NodeTime time) { time_ = std::move(time); }
+  /// [MQTT-3.3.2-5]
+  bool has_expired(const mqtt::Message& message, Now now) const {
+    return message.expired(now.wall) && message.expired(expiry_clock(message, now));
+  }
 
   struct Grant {
     mqtt::QoS qos = mqtt::QoS::at_most_once;  ///< already the smaller of message and subscription
@@ -269,6 +277,13 @@ class Delivery {
       observation_.sent(session, message, qos, now);
   }
 
+  /// The time against which the message's expiry interval is checked.
+  WallMillis expiry_clock(const mqtt::Message& message, Now now) const {
+    if (message.expiry_s() == mqtt::Message::no_expiry) [[likely]]
+      return now.wall;
+    return time_.now_for(message.created_at(), now.wall);
+  }
+
   const Config& config_;
   Output& output_;
   Metrics& metrics_;
@@ -285,6 +300,7 @@ class Delivery {
   Evictions evictions_;
   std::size_t queue_bytes_max_ = SIZE_MAX;
   StreamAppender* stream_appender_ = nullptr;
+  NodeTime time_;
 };
 
 }  // namespace meshmq::broker

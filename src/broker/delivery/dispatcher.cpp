@@ -26,8 +26,7 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
   lists_.clear();
   subscriptions_.match(message->topic(), [this](SubscriberList& list) { lists_.push_back(&list); });
   if (lists_.empty()) return 0;
-  // [MQTT-3.3.2-5]
-  if (message->expired(now.wall)) {
+  if (delivery_.has_expired(*message, now)) {
     count_discard(metrics_, Discard::expired_in_transit);
     if (observation_.topics.any()) observation_.topics.dropped(message->topic());
     return 0;

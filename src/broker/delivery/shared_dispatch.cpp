@@ -18,8 +18,7 @@ bool keeps_order(const Config& config, const mqtt::Message& message) {
 std::size_t SharedDispatch::deliver(const mqtt::MessagePtr& message, std::span<const SharedPick> picks,
                                     Now now) {
   if (picks.empty()) return 0;
-  // [MQTT-3.3.2-5]
-  if (message->expired(now.wall)) {
+  if (delivery_.has_expired(*message, now)) {
     count_discard(metrics_, Discard::expired_in_transit);
     if (observation_.topics.any()) observation_.topics.dropped(message->topic());
     return 0;

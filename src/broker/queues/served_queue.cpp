@@ -207,8 +207,13 @@ bool ServedQueue::hand_over_one(Now now) {
 // ---------------------------------------------------------------- limits
 
 bool ServedQueue::is_outdated(const mqtt::Message& message, Now now) const {
-  return message.expired(now.wall) ||
-         (queue_.retention != Duration(0) && Duration(now.wall - message.created_at()) >= queue_.retention);
+  return world_.delivery.has_expired(message, now) || is_past_retention(message.created_at(), now);
+}
+
+bool ServedQueue::is_past_retention(WallMillis created_at, Now now) const {
+  const WallMillis end = created_at + queue_.retention.count();
+  return queue_.retention != Duration(0) && end <= now.wall &&
+         end <= world_.delivery.time().now_for(created_at, now.wall);
 }
 
 bool ServedQueue::exceeds_limits(std::size_t more) const {
@@ -219,7 +224,7 @@ bool ServedQueue::exceeds_limits(std::size_t more) const {
 void ServedQueue::count_dropped(const mqtt::Message* outdated, Now now) {
   count_discard(world_.metrics, outdated != nullptr ? Discard::expired : Discard::work_queue);
   ++totals_.dropped;
-  if (outdated != nullptr && !outdated->expired(now.wall)) ++unreported_outdated_;
+  if (outdated != nullptr && !world_.delivery.has_expired(*outdated, now)) ++unreported_outdated_;
   if (outdated == nullptr && queue_.holds_dead_letters) ++unreported_letters_;
 }
 
@@ -246,7 +251,7 @@ bool ServedQueue::drop_outdated_parked(Now now) {
   if (queue_.retention == Duration(0) || !lane_.has_parked_rows() || lane_.reader().is_frozen()) return false;
   MessageQueue& stored = *session_.queue;
   const RowNumber row = stored.parked_index()->first_row();
-  if (Duration(now.wall - stored.parked_keys()->created_by(row)) < queue_.retention) return false;
+  if (!is_past_retention(stored.parked_keys()->created_by(row), now)) return false;
   world_.journal.discard(session_, {*stored.take_paged(row)}, true);
   count_discard(world_.metrics, Discard::expired);
   ++totals_.dropped;

@@ -78,6 +78,7 @@ class ServedQueue {
 
   std::optional<LeaseNumber> front(Now now);
   bool is_outdated(const mqtt::Message& message, Now now) const;
+  bool is_past_retention(WallMillis created_at, Now now) const;
   bool exceeds_limits(std::size_t more) const;
   /// `outdated` is nullptr for an overflow.
   void count_dropped(const mqtt::Message* outdated, Now now);

@@ -142,15 +142,19 @@ bool StreamLog::erase(RowNumber row) {
 bool StreamLog::trim(const StreamDefinition& limits, std::uint64_t space, Now now) {
   MESHMQ_ASSERT(belongs_to(&lane_), "the epoch of the log has ended");
   if (!is_indexed_ || is_frozen() || !lane_.queue) return true;
-  const StreamTime oldest =
-      limits.retention == Duration(0) ? 0 : stream_time(now.wall - limits.retention.count());
+  const auto is_retained = [&](StreamTime ts) {
+    if (limits.retention == Duration(0)) return true;
+    const WallMillis time =
+        world_.delivery.time().now_for(static_cast<WallMillis>(ts / stream_time(1)), now.wall);
+    return ts >= stream_time(time - limits.retention.count());
+  };
   const auto exceeds = [](std::uint64_t value, std::uint64_t limit) { return limit != 0 && value > limit; };
   const StreamTime before = trimmed_until_;
   std::size_t left = world_.config.paging.bulk.messages;
   for (; left != 0 && !index_.empty(); --left) {
     const StreamIndex::Location first = index_.front();
     const std::uint64_t bytes = bytes_in(lane_);
-    if (first.ts >= oldest && !exceeds(lane_.queue->size(), limits.messages_max) &&
+    if (is_retained(first.ts) && !exceeds(lane_.queue->size(), limits.messages_max) &&
         !exceeds(bytes, limits.bytes_max)) {
       if (bytes <= space) break;
       ++totals_.trimmed;

@@ -20,7 +20,7 @@ bool StreamQueries::handle(StreamSignal& signal, Now now) {
   StreamExcerpt& excerpt = query.excerpt;
   for (const StreamMessage& record : page->records) {
     query.bytes += record.message->footprint();
-    if (mqtt::MessagePtr message = replay_record(record, now.wall))
+    if (mqtt::MessagePtr message = replay_record(record, world_.delivery.time(), now.wall))
       excerpt.messages.push_back({record.ts, std::move(message)});
   }
   excerpt.next = std::max(excerpt.next, page->position.after + 1);

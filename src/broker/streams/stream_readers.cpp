@@ -237,7 +237,7 @@ bool StreamReaders::deliver_first(Reader& reader, Channel& channel) {
     ask_backend(reader, channel);
     return false;
   }
-  Outgoing outgoing{replay_record(reader.unsent.front(), now_.wall),
+  Outgoing outgoing{replay_record(reader.unsent.front(), world_.delivery.time(), now_.wall),
                     SubscriptionIds(reader.options.subscription_id),
                     replay_qos(reader.options, record.qos())};
   if (!outgoing.message) return true;

@@ -65,13 +65,14 @@ bool is_record_from(const mqtt::Message& record, std::string_view client_id) {
   return header && header->publisher_hash == hash_bytes(client_id);
 }
 
-mqtt::MessagePtr replay_record(const StreamMessage& stored, WallMillis now) {
+mqtt::MessagePtr replay_record(const StreamMessage& stored, const NodeTime& time, WallMillis now) {
   const auto header = header_of_record(*stored.message);
   if (!header) return {};
   mqtt::MessageParts parts = stored.message->parts();
   if (header->expiry_s != mqtt::Message::no_expiry) {
     // [MQTT-3.3.2-5], [MQTT-3.3.2-6]
-    const WallMillis waited_s = std::max<WallMillis>(now - parts.created_at, 0) / 1000;
+    const WallMillis waited_s =
+        std::max<WallMillis>(time.now_for(parts.created_at, now) - parts.created_at, 0) / 1000;
     if (waited_s >= header->expiry_s) return {};
     parts.expiry_s = header->expiry_s - static_cast<std::uint32_t>(waited_s);
   }

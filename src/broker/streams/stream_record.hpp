@@ -4,6 +4,7 @@
 #include <optional>
 #include <string_view>
 
+#include "base/node_time.hpp"
 #include "broker/session/stream_state.hpp"
 
 namespace meshmq::broker {
@@ -20,6 +21,6 @@ mqtt::MessagePtr make_stream_record(const mqtt::Message& message, StreamStamp st
 std::optional<StreamStamp> stamp_of_record(const mqtt::Message& message);
 bool is_record_from(const mqtt::Message& record, std::string_view client_id);
 /// The message for a reader, with the user property `ts`; nullptr if it has expired.
-mqtt::MessagePtr replay_record(const StreamMessage& stored, WallMillis now);
+mqtt::MessagePtr replay_record(const StreamMessage& stored, const NodeTime& time, WallMillis now);
 
 }  // namespace meshmq::broker

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <string_view>
 #include <unordered_set>
 #include <utility>
@@ -676,6 +677,27 @@ void SessionTransfer::begin_journal(RowNumber first) {
   world_.journal.begin(first, world_.config.worker_count);
   for (const Session* session : world_.sessions.sorted())
     life_.update_journal(*world_.sessions.find(session->client_id));
+}
+
+/// An offline session has its time of disconnection twice: by the wall clock for the disk, and by the
+/// monotonic one for its timers. One is derived from the other, so it does not matter when the pass reaches a
+/// session.
+void SessionTransfer::time_stepped(const TimeStep& step, Now now) {
+  const auto correct = [this, step](Session& session, Now at) {
+    if (session.online || session.kind != SessionKind::client || session.disconnected_at == 0) return;
+    const WallMillis by_timers = session.detached_at.time_since_epoch().count() + step.offset;
+    if (std::abs(by_timers - session.disconnected_at) < 1000) return;
+    if (step.from <= session.disconnected_at && session.disconnected_at <= step.until) {
+      session.disconnected_at = by_timers;
+      if (session.journal) world_.journal.change_head(session);
+      return life_.leave_will(session);
+    }
+    if (step.defers_downtime) return;
+    session.detached_at = std::min(at.mono, TimePoint(Duration(session.disconnected_at - step.offset)));
+    if (session.queue) session.queue->set_sweep_at(at.mono);
+    if (session.moving == Moving::none) resume_timers(session, step.session_grace, at);
+  };
+  world_.paced.run("adjusting times to the clock", changing_session_pass(world_.sessions, correct), now);
 }
 
 void SessionTransfer::resume_timers(Session& session, Duration grace, Now now) {

@@ -96,6 +96,8 @@ class SessionTransfer final : public Diversion {
   void restore(std::span<ReplayedSession> sessions, Duration grace, Now now);
   /// See SessionJournal::begin(). Sessions that were restored from snapshots become durable.
   void begin_journal(RowNumber first);
+  /// Offline sessions keep their remaining time, or count the step as downtime: see TimeStep.
+  void time_stepped(const TimeStep& step, Now now);
   /// While on, restored sessions collect their messages in HeldMessages.
   void hold_for_restored(bool on, Now now) { arrivals_.hold_for_restored(on, now); }
 

@@ -4,9 +4,12 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <cstdint>
+#include <cstdlib>
 #include <map>
 #include <string>
 
+#include "base/node_time.hpp"
 #include "base/time.hpp"
 
 namespace meshmq::cluster {
@@ -24,20 +27,40 @@ class Clocks {
   /// Sets the local time, which is that of the current event.
   void set(WallMillis wall) {
     wall_ = wall;
+    if (started_at_ == 0) started_at_ = wall;
     has_shown(wall);
   }
   WallMillis wall() const { return wall_; }
+  WallMillis started_at() const { return started_at_; }
+  /// How far this node's system clock is ahead of its node time; 0 unless that clock is in doubt.
+  WallMillis system_ahead() const { return system_ahead_; }
+  /// See NodeTime::now_for_credentials().
+  WallMillis now_for_credentials(WallMillis now) const {
+    return NodeTime{.system_ahead = system_ahead_}.now_for_credentials(now);
+  }
   /// The latest time that this node's clock has shown, also before a restart.
   WallMillis latest() const { return latest_; }
   void has_shown(WallMillis wall) { latest_ = std::max(latest_, wall); }
   /// The clock was ahead of where it is now, so rows may have expired here too early.
   bool went_back() const { return latest_ - wall_ > apart; }
 
-  void told(const std::string& node, WallMillis theirs) {
+  void told(const std::string& node, WallMillis theirs, WallMillis their_system_ahead = 0) {
     Samples& samples = samples_[node];
     const WallMillis ahead = wall_ - theirs;
-    if (samples.count == 0) samples.last.fill(ahead);
+    // A step of node time changes its distance from the system clock, and outdates the earlier samples.
+    if (samples.count == 0 || std::abs(their_system_ahead - samples.system_ahead) > apart)
+      samples.last.fill(ahead);
+    samples.system_ahead = their_system_ahead;
+    if (std::abs(ahead) > clock_tolerance || their_system_ahead != 0) ++disputes_;
     samples.last[samples.count++ % samples.last.size()] = ahead;
+  }
+  /// The number of reports of a time that differs from this node's, or of a clock that is in doubt.
+  std::uint64_t disputes() const { return disputes_; }
+  bool knows(const std::string& node) const { return samples_.contains(node); }
+  /// The system_ahead() of the given node.
+  WallMillis system_ahead_at(const std::string& node) const {
+    const auto it = samples_.find(node);
+    return it == samples_.end() ? 0 : it->second.system_ahead;
   }
   /// How far this node's clock is ahead of the given node's.
   WallMillis ahead_of(const std::string& node) const {
@@ -56,8 +79,9 @@ class Clocks {
     const WallMillis ahead = ahead_of(node);
     return ahead > apart || ahead < -apart;
   }
-  /// This node's clock jumped forward by the given amount.
-  void stepped(WallMillis by) {
+  /// This node's time has stepped forward by the given amount, or its system clock has jumped.
+  void changed(WallMillis by, WallMillis system_ahead) {
+    system_ahead_ = system_ahead;
     for (auto& [node, samples] : samples_) {
       for (WallMillis& ahead : samples.last) ahead += by;
     }
@@ -67,10 +91,14 @@ class Clocks {
   struct Samples {
     std::array<WallMillis, sample_count> last{};
     std::size_t count = 0;
+    WallMillis system_ahead = 0;
   };
 
   WallMillis wall_ = 0;
+  WallMillis started_at_ = 0;
   WallMillis latest_ = 0;
+  WallMillis system_ahead_ = 0;
+  std::uint64_t disputes_ = 0;
   std::map<std::string, Samples> samples_;
 };
 

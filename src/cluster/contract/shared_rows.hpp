@@ -11,6 +11,7 @@
 
 #include "base/cursor.hpp"
 #include "base/hash.hpp"
+#include "base/node_time.hpp"
 #include "base/time.hpp"
 
 namespace meshmq::cluster {
@@ -20,6 +21,7 @@ struct RowStamp {
   std::uint64_t time = 0;  ///< as Stamp::time
   std::uint64_t writer = 0;
 
+  WallMillis wall() const { return static_cast<WallMillis>(time >> 16); }
   friend auto operator<=>(const RowStamp&, const RowStamp&) = default;
 };
 
@@ -87,9 +89,9 @@ class SharedRows {
   virtual std::string in_our_time(std::string_view, std::string_view value, WallMillis) const {
     return std::string(value);
   }
-  /// The local clock jumped forward by the given amount; expiring rows keep their remaining time. Calls the
-  /// visitor for each such row. A large table may keep the visitor, and leave rows to continue_clock_step().
-  virtual void clock_stepped(WallMillis, const Visit&) {}
+  /// Expiring rows that were written since TimeStep::rows_from keep their remaining time. Calls the visitor
+  /// for each such row. A large table may keep the visitor, and leave rows to continue_clock_step().
+  virtual void clock_stepped(const TimeStep&, const Visit&) {}
   /// True: all rows are adjusted.
   virtual bool continue_clock_step(Budget&) { return true; }
   /// Drops unneeded tombstones and expired rows, and calls forgotten(key) for each.

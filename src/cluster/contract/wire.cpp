@@ -118,6 +118,23 @@ HealRecord read_heal(ByteReader& r) {
   return heal;
 }
 
+/// An optional last field: a tag, and the signed difference.
+constexpr std::uint8_t system_ahead_tag = 1;
+
+void write_system_ahead(ByteWriter& w, WallMillis ahead) {
+  if (ahead == 0) return;
+  w.u8(system_ahead_tag);
+  w.u64(static_cast<std::uint64_t>(ahead));
+}
+
+/// Other trailing bytes are skipped like any unknown field.
+WallMillis read_system_ahead(ByteReader r) {
+  constexpr WallMillis limit = WallMillis{1} << 48;
+  if (r.u8() != system_ahead_tag) return 0;
+  const auto ahead = static_cast<WallMillis>(r.u64());
+  return r.ok() && ahead > -limit && ahead < limit ? ahead : 0;
+}
+
 struct Encoder {
   ByteWriter& w;
 
@@ -129,10 +146,12 @@ struct Encoder {
     wire::write(w, f.records);
     w.u8(f.open ? 1 : 0);
     w.u64(f.features);
-    const bool has_rack = !f.rack.empty() || !f.seeds.empty();
+    const bool has_seeds = !f.seeds.empty() || f.system_ahead != 0;
+    const bool has_rack = !f.rack.empty() || has_seeds;
     if (f.sent_at != 0 || has_rack) w.u64(static_cast<std::uint64_t>(f.sent_at));
     if (has_rack) w.bytes16(f.rack);
-    if (!f.seeds.empty()) write(w, f.seeds);
+    if (has_seeds) write(w, f.seeds);
+    write_system_ahead(w, f.system_ahead);
   }
   void operator()(const View& f) const {
     w.u64(f.cluster.value);
@@ -182,6 +201,7 @@ struct Encoder {
     if (!f.heard) return;
     w.u64(static_cast<std::uint64_t>(f.sent_at));
     write_version_vector(w, *f.heard);
+    write_system_ahead(w, f.system_ahead);
   }
   void operator()(const SharedRequest& f) const {
     for (std::size_t i = 0; i < shared_buckets; i += 8) {
@@ -330,6 +350,7 @@ void read(ByteReader& r, SharedDigest& f) {
   if (!r.ok() || r.at_end()) return;
   f.sent_at = r.time();
   f.heard = read_version_vector(r);
+  if (r.ok()) f.system_ahead = read_system_ahead(ByteReader(r.rest()));
 }
 void read(ByteReader& r, SharedRequest& f) {
   for (std::size_t i = 0; i < shared_buckets; i += 8) {
@@ -364,6 +385,7 @@ void read(ByteReader& r, Hello& f) {
   f.rack = rest.bytes16();
   f.seeds = read_names(rest);
   if (!rest.ok()) f.seeds.clear();
+  if (rest.ok()) f.system_ahead = read_system_ahead(rest);
 }
 void read(ByteReader& r, View& f) {
   f.cluster = ClusterId(r.u64());

@@ -95,6 +95,7 @@ struct Hello {
   std::string rack{};      ///< node.rack
   /// cluster.static.seeds; empty with any other kind of discovery.
   std::vector<std::string> seeds{};
+  WallMillis system_ahead = 0;  ///< see Clocks::system_ahead()
 
   /// Whether both sides share a version. If not, only the two version numbers are meaningful.
   [[nodiscard]] bool is_understood() const {
@@ -176,6 +177,7 @@ struct SharedDigest {
   /// These two are sent only between nodes that have feature_heard.
   std::optional<VersionVector> heard{};
   WallMillis sent_at = 0;
+  WallMillis system_ahead = 0;  ///< see Clocks::system_ahead()
 };
 /// Requests the receiver's rows in these buckets.
 struct SharedRequest {

@@ -16,7 +16,8 @@ void Links::say_hello(const std::string& node) {
                                             (world_.settings.pause_minority ? wire::feature_quorum : 0),
                                 .sent_at = world_.clocks.wall(),
                                 .rack = world_.settings.rack,
-                                .seeds = world_.seeds});
+                                .seeds = world_.seeds,
+                                .system_ahead = world_.clocks.system_ahead()});
 }
 
 void Links::say_hello_to_all() {

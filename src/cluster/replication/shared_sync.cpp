@@ -74,6 +74,7 @@ void SharedSync::announce(const std::string& node, const Peer& peer) {
   if (peer.hears) {
     frame.heard = version_vector_;
     frame.sent_at = clocks_.wall();
+    frame.system_ahead = clocks_.system_ahead();
   }
   ports_.send(node, wire::encode(frame));
 }
@@ -82,7 +83,9 @@ void SharedSync::log_begins(const std::string& node) {
   const auto it = peers_.find(node);
   if (it == peers_.end()) return;
   it->second.log_begun = true;
-  announce(node, it->second);
+  // Node time may have stepped since the Hello, and version 0.5 believes that only after all its samples.
+  const std::size_t samples = clocks_.system_ahead() == 0 ? 1 : Clocks::sample_count;
+  for (std::size_t i = 0; i < samples; ++i) announce(node, it->second);
 }
 
 // ---------------------------------------------------------------- the version vector
@@ -122,7 +125,7 @@ void SharedSync::listen(const std::string& node, Peer& peer, const wire::SharedD
     if (equal.all()) known_[node] = version_vector_;
     return;
   }
-  clocks_.told(node, frame.sent_at);
+  clocks_.told(node, frame.sent_at, frame.system_ahead);
   known_[node] = *frame.heard;
   if (!peer.goal) {
     peer.goal = frame.heard;

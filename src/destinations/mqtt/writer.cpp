@@ -80,6 +80,8 @@ class MqttDestination final : public Destination, public std::enable_shared_from
     for (std::size_t i = 0; i < batch->records.size(); ++i) {
       const rule::Record& record = batch->records[i];
       messages.push_back({batch->messages[i]->id(), record.created_at, rule::BridgeRecord::read(record)});
+      if (auto& bridged = messages.back().record; bridged && bridged->expires_at != 0)
+        bridged->expires_at += net::skipped_since(record.created_at);
       if (!setup_.parks_over_quota) continue;
       const std::uint64_t key = rule::order_of(*batch->messages[i]);
       messages.back().key = key;

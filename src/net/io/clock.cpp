@@ -1,6 +1,8 @@
 #include "net/io/clock.hpp"
 
+#include <atomic>
 #include <ctime>
+#include <mutex>
 
 namespace meshmq::net {
 
@@ -13,6 +15,16 @@ std::int64_t read_us(clockid_t clock) {
   return time.tv_sec * 1'000'000 + time.tv_nsec / 1000;
 }
 
+/// A reader that sees only one half of a change gets either the old time or the new one.
+std::atomic<WallMillis> time_base_offset = TimeBase().offset;
+std::atomic<WallMillis> time_base_tolerance = TimeBase().tolerance;
+std::mutex node_time_mutex;
+NodeTime node_time;
+
+Now system_clock_at(std::uint64_t mono_us) {
+  return Now{.mono = TimePoint(Duration(mono_us / 1000)), .wall = read_us(CLOCK_REALTIME) / 1000};
+}
+
 }  // namespace
 
 std::uint64_t monotonic_us() {
@@ -21,7 +33,27 @@ std::uint64_t monotonic_us() {
 
 Now read_clock_finely(std::uint64_t& mono_us) {
   mono_us = monotonic_us();
-  return Now{.mono = TimePoint(Duration(mono_us / 1000)), .wall = read_us(CLOCK_REALTIME) / 1000};
+  const Now system = system_clock_at(mono_us);
+  return TimeBase{time_base_offset, time_base_tolerance}.at(system);
+}
+
+Now read_system_clock() {
+  return system_clock_at(monotonic_us());
+}
+
+void set_time_base(const TimeBase& base) {
+  time_base_offset = base.offset;
+  time_base_tolerance = base.tolerance;
+}
+
+void set_node_time(const NodeTime& time) {
+  const std::lock_guard lock(node_time_mutex);
+  node_time = time;
+}
+
+WallMillis skipped_since(WallMillis stamp) {
+  const std::lock_guard lock(node_time_mutex);
+  return node_time.skipped_since(stamp);
 }
 
 Now read_clock() {

@@ -81,9 +81,6 @@ ApiAccounts::ApiAccounts(SharedTables& shared, SharedWriter& writer)
   for (RoleTable& one : administrators_) shared.add(one.table, one.rows);
   for (RoleTable& one : applications_) {
     shared.add(one.table, one.rows);
-    one.rows.put_forward = [](std::string_view value, WallMillis by) {
-      return put_seconds_forward(value, 1, by);
-    };
     one.rows.on_replace = [this](std::string_view id, std::string_view before, std::string_view after) {
       const auto was = Application::decode(before);
       if (was && !was->from_bootstrap && Application::decode(after).value_or(Application{}).from_bootstrap)

@@ -57,6 +57,7 @@ template <class Row>
 TokenTable<Row>::TokenTable(SharedTables& shared, SharedWriter& writer) : writer_(writer) {
   shared.add(Row::table, rows_);
   rows_.expires_at = [](std::string_view value) { return static_cast<WallMillis>(ByteReader(value).u64()); };
+  rows_.holds_credentials = true;
   rows_.put_forward = [](std::string_view value, WallMillis by) {
     auto row = Row::decode(value);
     if (!row) return std::string(value);
@@ -73,8 +74,13 @@ void TokenTable<Row>::add(std::string_view token, const Row& row, Now now) {
 
 template <class Row>
 std::optional<Row> TokenTable<Row>::find(std::string_view token, Now now) const {
-  auto row = find_row<Row>(rows_, login_key(token));
-  if (row && row->expires_at <= now.wall) row.reset();
+  const std::string key = login_key(token);
+  auto row = find_row<Row>(rows_, key);
+  // Node time measures the age of a newer token exactly, but may lack the downtime before the start.
+  const cluster::Clocks& clocks = writer_.cluster().clocks();
+  const bool predates_start = rows_.written_at(key) < clocks.started_at();
+  if (row && row->expires_at <= (predates_start ? clocks.now_for_credentials(now.wall) : now.wall))
+    row.reset();
   return row;
 }
 

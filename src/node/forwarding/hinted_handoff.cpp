@@ -295,7 +295,8 @@ void HintedHandoff::expire_unsent(const std::string& node, Now now) {
   while (const mqtt::Message* message = box.oldest_unconfirmed()) {
     if (is_member && oldest == 0 && message->created_at() < now.wall - worker_.config.forward_keep.count())
       worker_.log.mark(marks::old_hint_kept);
-    if (is_member && message->created_at() >= oldest) return;
+    const WallMillis skipped = worker_.broker.time().skipped_since(message->created_at());
+    if (is_member && message->created_at() + skipped >= oldest) return;
     box.find_recipients(*message)->target = false;
     box.confirm_oldest();
     discards_.add(broker::Discard::unmet_node);

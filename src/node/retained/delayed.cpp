@@ -129,9 +129,10 @@ bool Delayed::suspend(Now now) {
   return publishing_.empty() || *suspended_at_ + drain_time <= now.mono;
 }
 
-void Delayed::clock_stepped(WallMillis by) {
-  unadjusted_.push_back({0, std::exchange(waiting_, {})});
-  for (Unadjusted& messages : unadjusted_) messages.by += by;
+void Delayed::clock_stepped(const TimeStep& step) {
+  unadjusted_.push_back(
+      {0, step.take_moved(waiting_, [this](const auto& key) { return rows_.written_at(key); })});
+  for (Unadjusted& messages : unadjusted_) messages.by += step.by;
 }
 
 bool Delayed::continue_clock_step(Budget& budget, Now now) {

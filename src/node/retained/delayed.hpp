@@ -75,9 +75,9 @@ class Delayed {
   /// A cheap test of whether tick() may have work.
   bool any_due(Now now) const;
 
-  /// This node's clock was stepped forward: messages that it accepted keep their remaining delay.
+  /// Messages that this node accepted since TimeStep::rows_from keep their remaining delay.
   /// Nothing is published until continue_clock_step() has returned true.
-  void clock_stepped(WallMillis by);
+  void clock_stepped(const TimeStep& step);
   bool continue_clock_step(Budget& budget, Now now);
 
   /// Sorted by due time.

@@ -186,10 +186,12 @@ bool RetainedStore::advance(std::string_view filter, WallMillis now, std::string
   return false;
 }
 
-void RetainedStore::clock_stepped(WallMillis by, const Visit& changed) {
+void RetainedStore::clock_stepped(const TimeStep& step, const Visit& changed) {
   on_adjusted_ = changed;
-  if (!ends_.empty()) unadjusted_.push_back({0, std::exchange(ends_, {})});
-  for (Unadjusted& messages : unadjusted_) messages.by += by;
+  Ends moved = step.take_moved(
+      ends_, [this](const auto& end) { return messages_.find(end.second)->second.stamp.wall(); });
+  if (!moved.empty()) unadjusted_.push_back({0, std::move(moved)});
+  for (Unadjusted& messages : unadjusted_) messages.by += step.by;
   Budget budget(Budget::scan_slice);
   continue_clock_step(budget);
 }

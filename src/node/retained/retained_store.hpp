@@ -77,7 +77,7 @@ class RetainedStore final : public cluster::SharedRows {
   bool holds(std::string_view key) const override { return messages_.find(key) != messages_.end(); }
   cluster::RowLife life_of(std::string_view key, std::string_view value) const override;
   std::string in_our_time(std::string_view key, std::string_view value, WallMillis ahead) const override;
-  void clock_stepped(WallMillis by, const Visit& changed) override;
+  void clock_stepped(const TimeStep& step, const Visit& changed) override;
   bool continue_clock_step(Budget& budget) override;
   /// Visits only tombstones and expired messages.
   void expire(WallMillis now, cluster::Deletions& deletions, const Forgotten& forgotten) override;

@@ -158,7 +158,7 @@ TEST(RetainedStore, LifetimesAreThoseOfTheClockHere) {
   EXPECT_EQ(topics(store.match("#", 3'609'999)), "b ");
   EXPECT_EQ(topics(store.match("#", 3'610'000)), "");
   // The clock here is put forward.
-  store.clock_stepped(5000, [](std::string_view, cluster::RowStamp, std::string_view) {});
+  store.clock_stepped({.by = 5000}, [](std::string_view, cluster::RowStamp, std::string_view) {});
   EXPECT_EQ(topics(store.match("#", 14'999)), "a b ");
   EXPECT_EQ(topics(store.match("#", 15'000)), "b ");
   SwitchedDeletions deletions;

@@ -209,13 +209,17 @@ void StreamControl::set_alarms(Now now) {
   Declarations::AlarmTexts alarms;
   std::erase_if(shortened_at_,
                 [&](const auto& item) { return item.second + stream_trimmed_alarm_time <= now.mono; });
+  // The time of a standalone node may continue that of an earlier run whose clock was ahead.
+  const WallMillis system_ahead =
+      context_.cluster.membership().alone() ? context_.cluster.clocks().system_ahead() : 0;
+  const WallMillis shown = now.wall + std::min<WallMillis>(system_ahead, 0);
   for (const auto& [name, figures] : stats()) {
     if (shortened_at_.contains(catalog().find(name)->lane))
       alarms[fmt::format("stream/{}/trimmed", name)] = fmt::format(
           "stream {} has lost history for lack of space: see node.session_store_max, and the free space in "
           "node.data_dir here and on the replica node",
           name);
-    if (figures.last_ts > broker::stream_time(now.wall + stream_clock_tolerance.count()))
+    if (figures.last_ts > broker::stream_time(shown + stream_clock_tolerance.count()))
       alarms[fmt::format("stream/{}/clock", name)] =
           fmt::format("the times in stream {} are more than a minute ahead of this node's clock", name);
   }

@@ -71,8 +71,8 @@ std::string DurableTables::take_version_vector() {
   return {};
 }
 
-void DurableTables::clock_stepped(WallMillis by) {
-  tables_.clock_stepped(by, [this](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
+void DurableTables::clock_stepped(const TimeStep& step) {
+  tables_.clock_stepped(step, [this](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
     save(key, stamp, value);
   });
 }

@@ -30,7 +30,7 @@ class DurableTables {
   /// persisted.
   std::uint64_t save(std::string_view key, cluster::RowStamp stamp, std::string_view value);
   /// As SharedRows::clock_stepped(), in memory and on disk.
-  void clock_stepped(WallMillis by);
+  void clock_stepped(const TimeStep& step);
   bool continue_clock_step(Budget& budget) { return tables_.continue_clock_step(budget); }
   /// Drops expired rows and unneeded tombstones, in memory and on disk.
   /// Returns the number of rows dropped; see Tombstones::sweep_max.

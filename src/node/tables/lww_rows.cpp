@@ -63,6 +63,11 @@ const std::string* LwwRows::find(std::string_view key) const {
   return it == rows_.end() || it->second.value.empty() ? nullptr : &it->second.value;
 }
 
+WallMillis LwwRows::written_at(std::string_view key) const {
+  const auto it = rows_.find(key);
+  return it == rows_.end() ? 0 : it->second.stamp.wall();
+}
+
 void LwwRows::for_each_live(
     const std::function<void(std::string_view key, std::string_view value)>& visit) const {
   for (const auto& [key, row] : rows_) {
@@ -99,13 +104,13 @@ std::optional<std::size_t> LwwRows::size_at(WallMillis now) const {
   return size() - expired;
 }
 
-void LwwRows::clock_stepped(WallMillis by, const Visit& changed) {
-  if (!put_forward) return;
+void LwwRows::clock_stepped(const TimeStep& step, const Visit& changed) {
+  if (!put_forward || (holds_credentials && step.by > 0)) return;
   for (auto& item : rows_) {
     auto& [key, row] = item;
-    if (row.value.empty()) continue;
+    if (row.value.empty() || row.stamp.wall() < step.rows_from) continue;
     count(item);
-    row.value = put_forward(row.value, by);
+    row.value = put_forward(row.value, step.by);
     count(item);
     if (on_change) on_change(key, row.value);
     changed(key, row.stamp, row.value);

@@ -36,6 +36,8 @@ class LwwRows final : public cluster::SharedRows {
   std::function<std::optional<WallMillis>(std::string_view value)> expires_at;
   /// Returns the value with its times moved forward; for tables whose rows contain times.
   std::function<std::string(std::string_view value, WallMillis by)> put_forward;
+  /// A step of the time never moves the end of a credential forward.
+  bool holds_credentials = false;
 
   bool apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) override;
   const cluster::BucketDigests& digests() const override { return digests_; }
@@ -51,11 +53,13 @@ class LwwRows final : public cluster::SharedRows {
   std::string in_our_time(std::string_view, std::string_view value, WallMillis ahead) const override {
     return put_forward ? put_forward(value, ahead) : std::string(value);
   }
-  void clock_stepped(WallMillis by, const Visit& changed) override;
+  void clock_stepped(const TimeStep& step, const Visit& changed) override;
   void expire(WallMillis now, cluster::Deletions& deletions, const Forgotten& forgotten) override;
 
   /// The value, or nullptr.
   const std::string* find(std::string_view key) const;
+  /// The time of the row's stamp; 0: there is no row.
+  WallMillis written_at(std::string_view key) const;
   /// Visits the rows that are not deleted, in key order.
   void for_each_live(const std::function<void(std::string_view key, std::string_view value)>& visit) const;
   /// Key and value; valid during the visit.

@@ -120,7 +120,7 @@ TEST(LwwRows, WhatHasAnEndKeepsItsTimeWhenTheClockIsPutRight) {
   rows.apply("gone", {2, 1}, "");
   const auto before = rows.digests();
   std::string told;
-  rows.clock_stepped(-7, [&](std::string_view key, RowStamp, std::string_view value) {
+  rows.clock_stepped({.by = -7}, [&](std::string_view key, RowStamp, std::string_view value) {
     told.append(key).append("=").append(value).append(" ");
   });
   EXPECT_EQ(told, "k=v+-7 ");

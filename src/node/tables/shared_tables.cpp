@@ -97,10 +97,10 @@ bool SharedTables::scan_buckets(const cluster::BucketSet& buckets, std::string& 
   return true;
 }
 
-void SharedTables::clock_stepped(WallMillis by, const Visit& changed) {
+void SharedTables::clock_stepped(const TimeStep& step, const Visit& changed) {
   for (const auto& [id, rows] : tables_) {
     rows->clock_stepped(
-        by, [changed, id = id](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
+        step, [changed, id = id](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
           changed(key_of(static_cast<SharedTable>(id), key), stamp, value);
         });
   }

@@ -40,7 +40,7 @@ class SharedTables final : public cluster::SharedRows {
   bool holds(std::string_view key) const override;
   cluster::RowLife life_of(std::string_view key, std::string_view value) const override;
   std::string in_our_time(std::string_view key, std::string_view value, WallMillis ahead) const override;
-  void clock_stepped(WallMillis by, const Visit& changed) override;
+  void clock_stepped(const TimeStep& step, const Visit& changed) override;
   bool continue_clock_step(Budget& budget) override;
   void expire(WallMillis now, cluster::Deletions& deletions, const Forgotten& forgotten) override;
   /// Like apply(), for a row loaded from disk. Does not call on_row.

@@ -24,7 +24,7 @@ TEST(TableSlices, ASweepReadsOnlyExpiredRowsAndALimitedNumberOfThem) {
   for (std::size_t n = 0; n < Tombstones::sweep_max + 5; ++n) rows.apply(std::to_string(n), {1, 1}, "100");
   rows.apply("0", {2, 1}, "900");
   rows.apply("1", {2, 1}, "");
-  rows.clock_stepped(50, [](auto...) {});
+  rows.clock_stepped({.by = 50}, [](auto...) {});
   const auto reads_at = [&](WallMillis now) {
     KeptTombstones none;
     reads = 0;

@@ -261,8 +261,8 @@ void ApiServer::failed(const Call& call, LoginAccount account) {
 
 std::optional<node::Role> ApiServer::role_of(const Credential& credential, Now now) {
   const auto application = admin::application_of(context_, credential.id);
-  const bool fits = application && application->usable(now.wall) && !application->secret.empty() &&
-                    application->accepts(credential.secret);
+  const bool fits = application && application->usable(context_.control.now_for_credentials(now)) &&
+                    !application->secret.empty() && application->accepts(credential.secret);
   return fits ? std::optional(application->role) : std::nullopt;
 }
 

@@ -35,6 +35,7 @@ void ControlShell::end_turn_soon() {
     ending_turn_ = true;
     if (control_->end_of_turn(net::read_clock())) end_turn_soon();
     ending_turn_ = false;
+    if (on_turn_end) on_turn_end();
     if (const auto due = control_->next_turn()) end_turn_at(*due);
     wake_workers();
   });

@@ -48,6 +48,7 @@ class ControlShell final : public node::ControlPorts {
   std::function<void(const node::PeerCall&, const std::string& question)> on_peer_asks;
   std::function<void()> on_settings_changed;
   std::function<void()> on_event;
+  std::function<void()> on_turn_end;
   std::function<void(const std::vector<std::string>& names)> on_traces;
 
   /// Runs an event and lets its turn end soon, together with what else has come by then.

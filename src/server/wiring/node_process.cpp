@@ -34,6 +34,7 @@
 #include "server/auth/hook_wiring.hpp"
 #include "server/backup/backup_service.hpp"
 #include "server/control/await_orders.hpp"
+#include "server/control/clock_wiring.hpp"
 #include "server/control/control_shell.hpp"
 #include "server/control/control_ticker.hpp"
 #include "server/diagnostics/node_diagnostics.hpp"
@@ -232,6 +233,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   Invitations invitations_{io_, config_};
   ProcessHost host_;
   ControlShell shell_;
+  ClockWiring clock_{data_, shell_, worker_pointers_, log_};
   ControlTicker ticker_{io_, worker_pointers_, [this](auto late) { tick(late); }};
   FormerMember former_{data_, membership_, shell_, log_};
   std::unique_ptr<discovery::Provider> provider_;
@@ -309,6 +311,7 @@ Result<void> NodeProcess::Impl::start() {
   shell_.end_turn_soon();
   // Stored sessions and all nodes' routes are loaded before the first client connects.
   while (!control_->ready() && !is_damaged() && !stopping_) io_.run_one();
+  clock_.review();
   take_cluster_settings();
   while (hooks_.is_loading() && !stopping_) io_.run_one();
   if (auto done = bootstrap(io_, config_, *context_, shell_, log_, stopping_); !done) return done;
@@ -358,6 +361,7 @@ Result<void> NodeProcess::Impl::start_control() {
   control_ = std::make_unique<node::Control>(config_.node, former_.membership_image(), incarnation_, routes_,
                                              shell_, log_, unpredictable(), now);
   shell_.attach(*control_);
+  clock_.attach(*control_);
   control_->integration().set_sink_port(sinks_.service());
   host_.attach(sinks_.service());
   drift_.attach(control_->profiles());
@@ -527,6 +531,7 @@ void NodeProcess::Impl::rpc_call(RpcId id, const erldist::RpcCall& call) {
 
 void NodeProcess::Impl::tick(std::chrono::microseconds late) {
   host_.note_lateness(late);
+  clock_.review();
   shell_.routine([this](node::Control& control) {
     const Now now = net::read_clock();
     control.memory(memory_.read(now), now);
@@ -603,6 +608,7 @@ void NodeProcess::Impl::stop_threads() {
   pool_.stop();
   for (const auto& worker : workers_) worker->stop();
   mailbox_.close();
+  clock_.stop();
   if (store_) store_->close();
 }
 

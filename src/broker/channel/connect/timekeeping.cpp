@@ -40,13 +40,15 @@ void Timekeeping::watch(Channel& channel, Now now) {
   }
   const CachedAuthorization* cached_auth = authorization_of(channel);
   if (cached_auth != nullptr && cached_auth->rights.until && !cached_auth->expired)
-    next = std::min(next, now.mono + Duration(*cached_auth->rights.until - now.wall));
+    next = std::min(next, now.mono + Duration(*cached_auth->rights.until -
+                                              world_.delivery.time().now_for_credentials(now.wall)));
   world_.timers.arm(channel.conn, next, now.mono);
 }
 
 bool Timekeeping::ends_expired(Channel& channel, Now now) {
   CachedAuthorization* cached_auth = authorization_of(channel);
-  if (cached_auth == nullptr || !cached_auth->rights.until || now.wall < *cached_auth->rights.until)
+  if (cached_auth == nullptr || !cached_auth->rights.until ||
+      world_.delivery.time().now_for_credentials(now.wall) < *cached_auth->rights.until)
     return false;
   cached_auth->expired = true;
   if (cached_auth->rights.stays_after) return false;
