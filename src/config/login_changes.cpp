@@ -1,6 +1,5 @@
 #include "config/login_changes.hpp"
 
-#include "broker/contract/ports/admission.hpp"
 #include "config/schema/schema.hpp"
 
 namespace meshmq::config {
@@ -18,7 +17,6 @@ std::string value_or_default(const Merged& merged, const std::string& key, const
 
 std::optional<std::string> chain_member_of(const std::string& key) {
   if (matches("auth.*.**", key)) return std::string(name_in("auth.*", key));
-  if (matches("exhook.*", key)) return std::string(broker::hook_member);
   return std::nullopt;
 }
 

@@ -38,7 +38,9 @@ TEST(LoginChangesTest, OtherKeysNameTheirBackend) {
     const node::LoginChange expected{std::string(name_in("auth.*", key))};
     EXPECT_EQ(login_changes_of(key, "other"), LoginChanges{expected}) << key;
   }
-  EXPECT_EQ(login_changes_of("exhook.hook_priority", "1"), (LoginChanges{{"exhook", false}}));
+  EXPECT_EQ(login_changes_of("exhook.hook_priority", "1"), LoginChanges());
+  EXPECT_EQ(login_changes_of("exhook.request_failed_action", "ignore"), LoginChanges());
+  EXPECT_EQ(login_changes_of("exhook.v1_anonymous_result", "on"), LoginChanges());
   EXPECT_EQ(login_changes_of("auth.jwt_2.secret", "new"), (LoginChanges{{"jwt_2", true}}));
 }
 

@@ -38,18 +38,21 @@ constexpr Range hook_pool = {1, UINT16_MAX};
 constexpr Range hook_time = {1, 3'600'000};
 constexpr Range hook_buffer = {0, 1 << 30};
 
+/// The keys that all servers share repeat no logins: released set-ups change them while clients with expired
+/// tokens are connected.
 constexpr Key hook_table[] = {
     keeping_logins({"exhook.request_timeout", Type::duration_ms, at_once, "5s",
                     "Timeout of a call to a hook server", hook_field<&HookServer::timeout>, hook_time}),
-    {"exhook.request_failed_action",
-     Type::word,
-     at_once,
-     "deny",
-     "What happens if a hook server fails to authenticate or authorize. deny: the client is refused; ignore: "
-     "the server is skipped",
-     hook_failure_action<&HookServer::deny_on_failure>,
-     {},
-     "deny ignore"},
+    keeping_logins({"exhook.request_failed_action",
+                    Type::word,
+                    at_once,
+                    "deny",
+                    "What happens if a hook server fails to authenticate or authorize. deny: the client is "
+                    "refused; ignore: "
+                    "the server is skipped",
+                    hook_failure_action<&HookServer::deny_on_failure>,
+                    {},
+                    "deny ignore"}),
     keeping_logins({"exhook.publish_failed_action",
                     Type::word,
                     at_once,
@@ -73,18 +76,20 @@ constexpr Key hook_table[] = {
         {"exhook.rule_and_bridge_messages", Type::flag, at_once, "off",
          "Also call the hook message.publish for messages that rules republish and that bridges receive",
          hook_rule_messages}),
-    {"exhook.v1_anonymous_result", Type::flag, at_once, "off",
-     "Send allow_anonymous instead of false as the `result` of client.authenticate to version 1 servers, as "
-     "EMQ X 4.3 does",
-     hook_field<&HookServer::v1_anonymous_result>},
-    {"exhook.hook_priority",
-     Type::integer,
-     at_once,
-     "0",
-     "Above 0, hook servers are queried before the other backends, unless auth_order or acl_order names "
-     "exhook",
-     hook_priority,
-     {INT32_MIN, INT32_MAX}},
+    keeping_logins({"exhook.v1_anonymous_result", Type::flag, at_once, "off",
+                    "Send allow_anonymous instead of false as the `result` of client.authenticate to version "
+                    "1 servers, as "
+                    "EMQ X 4.3 does",
+                    hook_field<&HookServer::v1_anonymous_result>}),
+    keeping_logins(
+        {"exhook.hook_priority",
+         Type::integer,
+         at_once,
+         "0",
+         "Above 0, hook servers are queried before the other backends, unless auth_order or acl_order names "
+         "exhook",
+         hook_priority,
+         {INT32_MIN, INT32_MAX}}),
     {"exhook.server.*.url", Type::text, at_once, "",
      "Address of the hook server: `http://host:port`, or `https://host:port` for TLS",
      hook_field<&HookServer::url>},
